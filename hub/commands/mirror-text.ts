@@ -48,7 +48,7 @@ function formatAddCommand(settings: MirrorSettings, { recordFolders }: PassRepor
  * Reports what readers don't get from a pass: ADRs that weren't found, folders left out, and files awaiting a reread.
  */
 function formatOmissions(report: PassReport, settings: MirrorSettings): string[] {
-  const { found, leftOut = [], waiting = [], guides } = report;
+  const { found, leftOut, waiting, guides } = report;
   const hasGuides = settings.guides === true && (guides?.count ?? 0) > 0;
   const describe = (folder: FileProblem): string =>
     `${formatProblem(folder)} To add it: ${formatAddCommand(settings, report, [folder.file])}`;
@@ -167,7 +167,7 @@ function hasOnlyGuides(
   return entryCount === 0 && settings?.guides === true && guides !== undefined;
 }
 
-function formatChanges({ publishedIds, rereadCount = 0, retired }: PassReport): string[] {
+function formatChanges({ publishedIds, rereadCount, retired }: PassReport): string[] {
   const missing: string[] = [];
   const leftovers: string[] = [];
   for (const { title, file } of retired) {

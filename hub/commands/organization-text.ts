@@ -43,7 +43,7 @@ function formatSettings({ include, exclude, includesPrivate, guides, images }: O
 }
 
 /** Says which repositories aren't mirrored, and why. */
-function formatFindings({ hiddenCount = 0, leftOut, problems, unusedGlobs }: Findings, { adr }: Wording): string[] {
+function formatFindings({ hiddenCount, leftOut, problems, unusedGlobs }: Findings, { adr }: Wording): string[] {
   const reasons: readonly (readonly [readonly string[], string])[] = [
     [leftOut.empty, `without ${adr}s or .context`],
     [leftOut.private, 'private (--private includes them)'],
@@ -73,7 +73,7 @@ export const countImages = ({ additions, guideStarts = [] }: OrganizationPreview
   [...additions, ...guideStarts].reduce((sum, { preview }) => sum + (preview.guides?.images?.count ?? 0), 0);
 
 function formatAddition({ repository: { name, isArchived, isPrivate }, preview }: Addition, wording: Wording): string {
-  const { settings, found, retired, held, problems, leftOut = [], replaces } = preview;
+  const { settings, found, retired, held, problems, leftOut, replaces } = preview;
   const guideCount = settings.guides === true ? countGuides(preview) : 0;
   const hasOtherContent = found.entries + found.rules + guideCount > 0;
 
@@ -99,7 +99,7 @@ function formatAddition({ repository: { name, isArchived, isPrivate }, preview }
 }
 
 function listDetails({ preview }: Addition): string[] {
-  const { held, problems, leftOut = [] } = preview;
+  const { held, problems, leftOut } = preview;
   return [...held, ...problems, ...leftOut].slice(0, MAX_DETAILS).map(({ file, message }) => `  ${file}: ${message}`);
 }
 
@@ -119,7 +119,7 @@ function listGuideDetails({ preview: { settings, guides } }: Addition): string[]
 }
 
 function formatGuideChanges(preview: OrganizationPreview): string[] {
-  const { organization, additions, guideStarts = [], guideOptOuts = [], guideOnlyCount = 0 } = preview;
+  const { organization, additions, guideStarts = [], guideOptOuts = [], guideOnlyCount } = preview;
   const count = additions.reduce((sum, addition) => sum + countGuides(addition.preview), 0);
   const unpublished: string[] = [];
   if (organization.guides !== true && count > 0) unpublished.push(pluralize(count, 'guide'));

@@ -67,10 +67,7 @@ export interface FileProblem {
   readonly message: string;
 }
 
-/**
- * The reason for holding back text that repeats something retracted, redacted or hidden. Released clients expect this
- * value.
- */
+/** The reason for holding back text that repeats something retracted, redacted or hidden, as `--json` has it. */
 const WITHHELD = 'withdrawn';
 
 export interface HeldEntry {
@@ -140,7 +137,7 @@ export interface GuideReport {
   /** How many guides readers get. For a mirror without `--guides`, how many files would be read. */
   readonly count: number;
   readonly isMoreThanReadme: boolean;
-  /** A hub of 0.9.0 leaves out this and the next two. */
+  /** This and the next two are missing if the pass couldn't choose any guides. */
   readonly folders?: readonly FolderCount[];
   readonly leftOut?: readonly OmissionCount[];
   /** How many more pages a repeated `--guides` would add. */
@@ -185,26 +182,25 @@ export interface GuideUpdate extends GuideChanges {
   readonly images?: ImagePlan | undefined;
 }
 
-/** The command may get this from a hub of 0.7.0 that is still running, which leaves out the optional fields. */
 export interface PassReport {
   /** What the tip has. */
   readonly found: Readonly<Record<'entries' | 'records' | 'rules', number>>;
   readonly recordFolders: readonly string[];
   /** The folders that may contain records, but aren't read. */
-  readonly leftOut?: readonly FileProblem[];
+  readonly leftOut: readonly FileProblem[];
   readonly publishedIds: readonly string[];
   /** How many of them are unchanged records that readers had in the legacy layout. */
-  readonly rereadCount?: number;
+  readonly rereadCount: number;
   /** The files that wait for a reread. */
-  readonly waiting?: readonly string[];
-  readonly baseline?: Baseline;
+  readonly waiting: readonly string[];
+  readonly baseline: Baseline;
   /** See `MirrorSettings`. */
-  readonly templateLines?: readonly string[];
-  readonly unpublishedRecords?: readonly string[];
+  readonly templateLines: readonly string[];
+  readonly unpublishedRecords: readonly string[];
   /** An entry has a `file` if that is still there, but the entry was never a record. */
   readonly retired: readonly { readonly id: string; readonly title: string; readonly file?: string }[];
   readonly held: readonly HeldEntry[];
-  readonly readerNotes?: readonly ReaderNote[];
+  readonly readerNotes: readonly ReaderNote[];
   /** Why readers may get something other than the tip. */
   readonly problems: readonly FileProblem[];
   /** Files that aren't records, and guesses that a conversion had to make. */
@@ -214,8 +210,7 @@ export interface PassReport {
   readonly guideCheck?: GuideCheck | undefined;
 }
 
-export interface PassPlan
-  extends Required<Omit<PassReport, 'guides' | 'guideCheck'>>, Pick<PassReport, 'guides' | 'guideCheck'> {
+export interface PassPlan extends PassReport {
   readonly guideUpdate?: GuideUpdate;
   readonly versions: readonly PublishedEntry[];
 }

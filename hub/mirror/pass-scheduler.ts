@@ -67,7 +67,7 @@ const formatSettings = ({
 }: StoredMirror): string =>
   JSON.stringify([url, folder, records, guides, allGuides, addedGuides, images, allImages, allowed, paused, member]);
 
-function hasFindings({ held, problems, leftOut = [], waiting = [] }: PassReport): boolean {
+function hasFindings({ held, problems, leftOut, waiting }: PassReport): boolean {
   return held.length + problems.length + leftOut.length + waiting.length > 0;
 }
 
@@ -220,7 +220,7 @@ export class PassScheduler {
 
     // If the report would say nothing new, it waits for the next batch. See `reportSuccesses`.
     const lastReport = context.hub.engine.clients.findMirror(project);
-    const { commit, readerNotes = [] } = pass;
+    const { commit, readerNotes } = pass;
     activity.isUnreported =
       lastReport?.last_pass?.commit === commit &&
       hasSameNotes(lastReport, readerNotes) &&

@@ -53,7 +53,7 @@ function findRepeated(entry: MirroredEntry, withheld: WithheldText): PastVersion
   // still has that line, so an operator has to decide.
   if (entry.record.newest?.isWithheld === true) return entry.record.newest;
 
-  // If an earlier version of ctx published the record, the hub has the hash of that version's layout.
+  // If the record was published as legacy entries, the hub has the hashes of those.
   for (const text of entry.record.listLegacyTexts()) {
     const legacyVersion = withheld.findVersion(text);
     if (legacyVersion !== undefined) return { ...legacyVersion, isWithheld: true };

@@ -14,7 +14,7 @@ export interface SourceText {
   readonly text: string;
   /** Of the erased lines, only those that an operator erased apply to a rule. See `WithheldText.find`. */
   readonly isRule?: boolean;
-  /** Returns the text as an earlier version of ctx read it, if that differs. Its withheld lines count too. */
+  /** Returns the text in another stored form, if that differs. Its withheld lines count too. */
   readonly readFormerText?: () => string | undefined;
   /** Returns the file that the text came from, whose line numbers the findings then have. */
   readonly readFile?: () => string | undefined;

@@ -284,7 +284,7 @@ export async function readBranchIds(
   const [isShallow, head] = repositoryState;
   if (isShallow) return undefined;
 
-  // The `v2` keeps us from using a list written by version 0.5.0 or earlier, which may be incomplete.
+  // A list that was saved without `v2` may be incomplete.
   const cacheKey = [head, ...projectNames, 'v2'].join(' ');
   const [cached] = (await branchIds.read()).values as readonly {
     readonly key: string;

@@ -49,7 +49,7 @@ export function getProvenance({ id, content, meta }: PublishedEntry): Provenance
   if (via === VIA_NO_FILE) return { source: 'no file' };
   const fileVia = parseFileVia(via);
   if (fileVia !== undefined) return { source: 'file', repository: fileVia.repository };
-  // Before 0.5.0, only the command line could share without a file, and it added no fields to such an entry.
+  // Without such a `via`, only the command line shared entries that have no file, and it added no fields to them.
   const hasFields = tool === 'ctx' && parseEntryText(content).fields.length > 0;
   const isFromFile = hasFields || tool === 'vscode' || tool === 'mcp' || isDerivedId(id) || isRuleEntryId(id);
   return { source: isFromFile ? 'file' : 'unknown' };

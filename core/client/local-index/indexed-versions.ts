@@ -24,7 +24,7 @@ export function isSettled({ sha256 }: IndexedEntry, versions: readonly EntryVers
   return newest?.sequence !== undefined && newest.redacted !== true && newest.sha256 === sha256;
 }
 
-/** 0.4.0 and earlier could send a commented-out entry along with another. See `mayBeOvershared`. */
+/** A version may have been sent along with a commented-out entry. See `mayBeOvershared`. */
 const hasComment = ({ entry }: EntryVersion): boolean => entry?.content.includes('<!--') === true;
 
 /** Lists the versions whose text may be needed to compare an entry with what was shared. */

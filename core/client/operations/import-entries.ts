@@ -184,7 +184,7 @@ function keepFormerIds(
   const usedIds = new Set<string>();
   return inputs.map((sourceInput) => {
     const { source, input, former } = sourceInput;
-    // Version 0.4.0 and earlier imported it with an ID of its own.
+    // The project may already have it under an ID of its own.
     if (former === undefined || history.has(input.id)) return sourceInput;
     const id =
       former.id ??

@@ -17,7 +17,7 @@ import { compareStrings, toLf } from '../../model/context-files/fields';
 import { toHashedForm } from '../../stored-forms/hashed-form';
 import type { ProjectPaths } from './project-directory';
 
-/** Version 0.1.0 writes only `sha256`, the hash of the exact content. */
+/** A stored record may have only `sha256`, the hash of the exact content. */
 export interface ImportRecord {
   readonly id: string;
   readonly source: string;
@@ -131,7 +131,7 @@ export async function writeImportHistory(
     ])
     .join('');
 
-  // The hashes alone are no reason to change a file that an earlier version wrote.
+  // The hashes alone are no reason to change a file that was saved without them.
   if (text !== oldText && text.replaceAll(SOURCE_LINE, '') !== oldText)
     await writeFileAtomic(getImportHistoryPath(paths), text);
 }

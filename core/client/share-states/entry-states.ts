@@ -37,7 +37,7 @@ export interface ComparedEntry {
   readonly content: string;
   readonly date?: string | undefined;
   readonly state?: TaskState | undefined;
-  /** False if ctx 0.4.0 would share the same text, so that no file has to be parsed to find out. See `TextForms`. */
+  /** False if its legacy form is the same text, so that no file has to be parsed to find out. See `TextForms`. */
   readonly hasLegacyForm?: boolean;
 }
 
@@ -197,8 +197,8 @@ async function addRecords(query: StateQuery, items: readonly ItemFacts[]): Promi
 const isRecord = (content = ''): boolean => parseRecordContent(content) !== undefined;
 
 /**
- * Pairs each of the query's entries with its versions. One that differs from the newest also gets the text that ctx
- * 0.4.0 would have shared for it, which may be what the hub has.
+ * Pairs each of the query's entries with its versions. One that differs from the newest also gets its legacy form
+ * (see `TextForms`), which may be what the hub has.
  */
 async function listFileItems(query: StateQuery, history: VersionHistory): Promise<ItemFacts[]> {
   const items: ItemFacts[] = [];

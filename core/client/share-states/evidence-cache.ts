@@ -19,7 +19,7 @@ interface CacheContents {
   readonly results: Record<string, { readonly inputs: string; readonly evidence: Evidence } | undefined>;
 }
 
-/** Earlier versions of ctx share the file. Raise this when the same inputs give another result. */
+/** The file outlasts an upgrade. Raise this when the same inputs give another result. */
 const EVIDENCE_VERSION = 5;
 
 export class EvidenceCache {

@@ -19,7 +19,7 @@ export interface ItemFacts {
   readonly title: string;
   /** The file's text, in the form that would be shared. Undefined if no file has the item, or the rule is invalid. */
   readonly content: string | undefined;
-  /** The text that ctx 0.4.0 would share instead, which may be what the hub has. See `TextForms`. */
+  /** The text's legacy form, which may be what the hub has. See `TextForms`. */
   readonly legacyContent?: string | undefined;
   readonly date?: string | undefined;
   /** The shared and queued versions, oldest first. */

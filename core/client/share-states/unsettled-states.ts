@@ -98,7 +98,7 @@ async function readLeftOutText(
   if (cached?.key === key) return cached.leftOutById;
 
   const leftOutById = await parseLeftOutText(files, project, versions);
-  // An earlier version of ctx may have shared the sections, and ctx must not keep a copy of retracted text.
+  // The sections may have been shared as part of an entry, and ctx must not keep a copy of retracted text.
   const isRetracted = leftOutById.some(([id]) => versions.get(id)?.some(({ redacted }) => redacted === true) === true);
   const isUnchanged = (await LocalIndex.load(folder.project, project, folder.env)) === index;
   if (isUnchanged && !isRetracted) await leftOutPart.write(folder.project, folder.env, { key, leftOutById });

@@ -183,7 +183,7 @@ export class VersionHistory {
     return new Map(entries.map((entry) => [getLocalId(entry, this.project), entry]));
   }
 
-  /** Returns what 0.4.0 would share instead, if the entry's file has this text. */
+  /** Returns the legacy form (see `TextForms`), if the entry's file has this text. */
   async findLegacyContent({ id, type, content }: LocalText): Promise<string | undefined> {
     const entries = this.fileEntries.get(type) ?? this.readFileEntries(type);
     this.fileEntries.set(type, entries);

@@ -32,8 +32,8 @@ import { removeErb, removeSiteComments } from './site-code';
 const MAX_TITLE_OFFSET = 8 * 1024;
 
 /**
- * The parsing steps in which versions of ctx differ. A mirror also parses with the steps of earlier versions
- * (`former-readings.ts`), to recognize the text that those have erased.
+ * The parsing steps that a mirror replaces with frozen ones (`hub/stored-forms/guide-readings.ts`), to recognize text
+ * that was erased in another form.
  */
 export interface Reading {
   /** Returns a page as Markdown with its front matter, without comments and template code. */

@@ -67,7 +67,7 @@ function splitItem(key: (typeof KEYS)[number], { text }: Pick<SettingItem, 'text
  */
 export function parseAddedGuides(items: readonly string[]): readonly GuideGlob[] {
   const globs = items.flatMap((text) => splitItem('guides', { text }));
-  // An older version ignores these globs, so a rollback would publish what one of them excludes.
+  // `--drop-guides` must only ever take pages away, and dropping an exclusion would publish some.
   if (globs.some((glob) => glob.startsWith('!')))
     throw new HubError('usage', `--add-guides can't exclude pages. Use "ctx hub hide", or "excludeGuides".`);
   measureGlobs(globs);

@@ -180,7 +180,7 @@ export function linkReplacements(inputs: readonly InputFromSource[]): {
     const { source: sourceField = '', ...otherFields } = input.fields;
     return {
       ...sourceInput,
-      // What earlier versions imported lacks the references, so it doesn't count as the same text.
+      // The `ImportedForms` lack the references, so they don't count as the same text.
       previousInput: undefined,
       legacyInput: undefined,
       unlinkedInput: record.input,

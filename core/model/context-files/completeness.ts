@@ -30,7 +30,7 @@ function isExplainingField(key: string, value: string, title: string): boolean {
     return key !== 'questions' && isSentence(value.slice(firstParagraphEnd));
   }
 
-  // Version 0.4.0 and earlier copied the title to the field `Decision`.
+  // An existing entry's `Decision` field may be a copy of its title.
   const repeatsTitle = key === 'decision' && value === title;
   return !repeatsTitle && isSentence(value);
 }

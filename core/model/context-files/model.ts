@@ -28,8 +28,8 @@ export interface ContextEntry {
   /** Only the entry's own text, which is `content` without the link definitions from elsewhere in the file. */
   readonly ownContent: string;
   /**
-   * The content as earlier versions read it: with the titles in references and, like 0.4.0, with all text up to the next
-   * heading. Only for comparing, never for sending.
+   * The content with the titles in references, and with all text up to the next heading, as a hub may have it (see
+   * `TextForms`). Only for comparing, never for sending.
    */
   readonly legacyContent: string;
   /** Text inside the span that deleting the entry must leave, such as link definitions that other entries use. */

@@ -98,7 +98,7 @@ const joinContent = (title: string, body: string): string => (body === '' ? titl
 /**
  * Returns the three forms of an entry's text: `content`, `ownContent` and `legacyContent` (see `ContextEntry`).
  * @param readBody returns the normalized text of some spans
- * @param legacySpan the body as 0.4.0 reads it
+ * @param legacySpan the body up to the next heading
  */
 function readContents(
   text: string,

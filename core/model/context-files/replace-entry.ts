@@ -36,7 +36,7 @@ function findNewProblem(source: ParsedText, newSource: ParsedText): string | und
 }
 
 /**
- * Removes a `**Decision**` field that only repeats the title from before an edit. Version 0.4.0 and earlier added such
+ * Removes a `**Decision**` field that only repeats the title from before an edit. Existing entries may have such
  * a field, and it would contradict the new title.
  * @param text the file after the edit, which contains `newEntry`
  */

@@ -1,7 +1,7 @@
 /**
  * Keeps the text below an entry's status from changing its stage. The parser takes everything up to the next field as
- * the status, so a heading "### Rejected" there would retire the entry. The parsers of released versions can't be
- * changed, so ctx avoids writing such a text.
+ * the status, so a heading "### Rejected" there would retire the entry. Changing the parser would change the
+ * stages of existing entries, so ctx avoids writing such a text.
  */
 
 import type { MarkdownBlock } from '../../base/blocks';

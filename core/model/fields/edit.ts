@@ -7,8 +7,7 @@ import { STATUS_MARKER, mayHaveField } from './markers';
 import { type EntryText, parseEntryText, getField } from './parse';
 
 /**
- * Returns the splice that sets a field. An empty value removes it. The label gets its standard spelling, because
- * released versions find a successor or a removal only under that.
+ * Returns the splice that sets a field. An empty value removes it. The label gets its standard spelling.
  */
 export function planFieldChange(
   { raw, findAll, optionsStart }: EntryText,
@@ -24,7 +23,7 @@ export function planFieldChange(
     return end + raw.slice(end, offset).search(/[\r\n]|$/);
   };
   if (field === undefined) {
-    // Version 0.4.0 reads the first status, even if it is an option's.
+    // Above the options, the status can't be taken for one of theirs.
     const start = key === 'status' && optionsStart !== undefined ? findEndBefore(optionsStart) : raw.length;
     return { span: { start, end: start }, text: value === '' ? '' : `\n\n${paragraph}` };
   }
@@ -46,8 +45,8 @@ export function removeField(content: string, key: MetadataFieldName): string {
 }
 
 /**
- * Sets the status of an entry that has no file. It goes last, so that the version gets the same hash as from a released
- * client, unless readers would miss it there: below another status, or in a code block that is never closed.
+ * Sets the status of an entry that has no file. It goes last, so that the text matches the versions
+ * that hubs have stored, unless readers would miss it there: below another status, or in a code block that is never closed.
  */
 export function setStatusField(content: string, status: string): string {
   const text = removeField(content, 'status');
@@ -66,7 +65,7 @@ export const omitFields = (text: string, fields: readonly Field[]): string =>
 export const removeQuestions = (content: string): string =>
   mayHaveField(content, 'questions') ? omitFields(content, parseEntryText(content).findAll('questions')) : content;
 
-/** Removes a `**Decision**` field that only repeats the title, which 0.4.0 and earlier added. */
+/** Removes a `**Decision**` field that only repeats the title, as existing entries may have it. */
 export function removeTitleCopy(text: string, title: string): string {
   const copies = parseEntryText(text).fields.filter(({ key, value }) => key === 'decision' && value === title);
   return omitFields(text, copies);

@@ -51,8 +51,8 @@ function findComments(text: string, { kind, start, end }: MarkdownBlock): Span[]
 }
 
 /**
- * Finds a text's code, HTML and comments. HTML that is never closed is treated as ordinary text, because released
- * versions have added fields below it.
+ * Finds a text's code, HTML and comments. HTML that is never closed is treated as ordinary text, because existing
+ * entries have fields below it.
  */
 export function findLiteralText(text: string): LiteralText {
   const spans: Span[] = [];

@@ -3,7 +3,7 @@
  * in SQL or in code. Indexes and vectors on users' disks were built with some of these, so those can't change.
  */
 
-/** The cache has a released index on this, so no other spelling of the label is recognized. */
+/** The cache has an index on this, so no other spelling of the label is recognized. */
 export const REPLACES_MARKER = '**Replaces';
 
 // These find only what ctx itself has written.
@@ -20,7 +20,7 @@ export const mayHaveField = (text: string, fieldName: string): boolean =>
 
 export const mayHaveAbout = (text: string): boolean => mayHaveField(text, 'about');
 
-/** Finds the line that search indexes store with the title. Released clients write to the same index. */
+/** Finds the line that search indexes store with the title. */
 export const findQuestionsLine = (text: string): string | undefined =>
   text.includes('**Questions**') ? /^\*\*Questions\*\*:.*$/m.exec(text)?.[0] : undefined;
 

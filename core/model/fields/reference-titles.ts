@@ -11,7 +11,7 @@ const SPACE = String.raw`(?:[ \t]{1,9}|[ \t]{0,9}\n[ \t]{0,9})`;
 const QUOTED_TEXT = String.raw`["“](?:[^"“”\n]|\n(?![ \t]{0,9}\n)){1,400}["”]`;
 const TITLE = `${SPACE}(?:${QUOTED_TEXT}|<!--${SPACE}${QUOTED_TEXT}${SPACE}-->)`;
 const ID = String.raw`\([\w.:/-]{1,200}\)`;
-/** Allows no space around the colon, because released versions must derive the same content. */
+/** Allows no space around the colon, because the content of entries that are already shared must not change. */
 const LABEL_END = String.raw`(?:\*\*:|:\*\*)`;
 const TITLED_REFERENCE = new RegExp(`(${ID})${TITLE}`, 'g');
 /** Matches only at the start of a line, because prose may have the same words. Below a newer status, one has no label. */

@@ -1,7 +1,7 @@
 /**
  * Finds words in an ADR that cast doubt on its stage. For example, its status may be "Accepted", while its first
  * paragraph says "This decision was superseded by ADR 12". Whoever shows the ADR works this out. It can't be sent as a
- * field, because released clients reject an ADR with an unknown field.
+ * field, because that would change the text of every such ADR that a hub has.
  */
 
 import { lazy } from '../../base/lazy';

@@ -389,7 +389,7 @@ export class Lifecycles {
     return reference && this.source.findVersions({ origin: reference.origin ?? version.origin, id: reference.id });
   }
 
-  /** Whether a version retires its entry in favor of a draft or proposal, as released clients do. */
+  /** Whether a version retires its entry in favor of a draft or proposal, which the log may have. */
   isPremature(version: Version): boolean {
     const successor = version.isInFile === true ? undefined : this.findNamedSuccessor(version);
     // A mirror's retirement is merged, so it applies whether or not a user has shared a draft of the successor.

@@ -2,7 +2,7 @@
  * References from one entry to another: `**Replaces**: (shop/0198a2)` and `**Status**: Superseded by (0198a2) on …`.
  * In an entry's content, they have no title, because a copied title would remain visible after a retraction and would
  * reach users who aren't allowed to read the referenced project. Only files have one (`reference-titles.ts`).
- * Version 0.1 wrote the title before the parentheses, and that form can still be parsed.
+ * Stored text may have the title before the parentheses, and that form is parsed too.
  */
 
 import { toPlainTitle, toSingleLine } from '../entry/untrusted-text';
@@ -11,7 +11,6 @@ import { REPLACES_MARKER, COPY_MARKER } from '../fields/markers';
 import { getField } from '../fields/parse';
 import { parseRecordContent } from '../fields/record-content';
 import { removeReferenceTitles } from '../fields/reference-titles';
-import { classifyStatusText } from '../fields/status';
 
 export interface EntryReference {
   /** Absent if the referenced entry is in the same project. */
@@ -52,17 +51,8 @@ export function formatReference({ origin, id, title }: EntryReference): string {
   return title === undefined ? `(${id})` : `(${id}) ${quoteTitle(title)}`;
 }
 
-/**
- * Formats the start of a replaced entry's status. Version 0.6.0 and earlier take the title for a part of the status, so
- * a title with a date, or one that would change the meaning, such as "Cards, accepted", goes into a comment.
- */
-export function formatSupersededStatus(successor: EntryReference): string {
-  const status = SUPERSEDED_BY + formatReference(successor);
-  // Matches dates such as `2024-05`, `2024年5` and `5/2024`.
-  const hasDate = /\d{4}[-‑/.年]\d|\d[./-]\d{4}/.test(successor.title ?? '');
-  const isTitleHarmless = !hasDate && classifyStatusText(status) === 'obsolete';
-  return isTitleHarmless ? status : status.replace(/".*"/, '<!-- $& -->');
-}
+/** Formats the start of a replaced entry's status. */
+export const formatSupersededStatus = (successor: EntryReference): string => SUPERSEDED_BY + formatReference(successor);
 
 const parseReferences = (text: string, pattern: RegExp): EntryReference[] =>
   [...text.matchAll(pattern)].map(([, origin, id = '']) => ({ origin, id }));
@@ -71,7 +61,7 @@ const parseReferences = (text: string, pattern: RegExp): EntryReference[] =>
 export const findReplacedReferences = (content: string): readonly EntryReference[] =>
   parseReferences(getField(content, 'replaces') ?? '', ANY_REFERENCE);
 
-/** The entry in whose favor this content was retired. Version 0.1 put a title, which may have parentheses, before it. */
+/** The entry in whose favor this content was retired. A title, which may have parentheses, may precede it. */
 export function findSuccessorReference(content: string): EntryReference | undefined {
   const status = content.includes(SUPERSEDED_BY) ? getField(content, 'status') : undefined;
   if (status?.startsWith(SUPERSEDED_BY) !== true) return undefined;
@@ -90,14 +80,14 @@ const UNAVAILABLE_ENTRY = 'an unavailable entry';
 /** Parentheses after any other text may be part of a copied title. */
 const REFERENCE_PREFIXES = ['', '; ', SUPERSEDED_BY];
 
-/** Removes the title that version 0.1 wrote before a reference. */
+/** Removes the title that stored text may have before a reference. */
 function removeCopiedTitle(textBefore: string, title: string): string {
   const copy = `${title} `;
   return textBefore.endsWith(copy) ? textBefore.slice(0, -copy.length) : textBefore;
 }
 
 /**
- * Returns the offset after the quoted title that version 0.6.0 shares behind a reference, if it is there. Any other
+ * Returns the offset after the quoted title that stored text may have behind a reference, if it is there. Any other
  * quotation isn't skipped, because agents may get it.
  */
 function skipSharedTitle(value: string, offset: number, title: string): number {

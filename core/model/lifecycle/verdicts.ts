@@ -16,10 +16,7 @@ import { type EntryReference, formatSupersededStatus } from './references';
 /** The status of a removal. See {@link isRemoval}. */
 export const REMOVED_STATUS = 'Retired, because its project has removed it';
 
-/**
- * The status of an entry that an earlier version of ctx mistook for a decision record. To those versions, it is a
- * removal.
- */
+/** The status of an entry that was published as a decision record by mistake. It counts as a removal. */
 export const NOT_A_RECORD_STATUS = `${REMOVED_STATUS} (it was never a decision record)`;
 
 const hasStatus = (content: string, status: string): boolean =>

@@ -6,7 +6,7 @@
 import { decodeEntities } from '../../model/entry/text-symbols';
 import { buildLabelPattern } from '../../model/fields/labels';
 
-/** Indexes on users' disks were built without these labels, and released clients share them. So don't add a new field. */
+/** Indexes on users' disks were built without these labels. Adding one means rebuilding those indexes. */
 export const STANDARD_LABELS: readonly string[] = (
   'Status|Context|Decision|Rationale|Consequence|Lesson|Application|Questions|About|Replaces|Confirmed|Not confirmed|' +
   'Date|Source|Record|Copied from|Consequences|Applies to|Authors|Links|Document'

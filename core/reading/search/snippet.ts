@@ -22,7 +22,7 @@ function createLineFilter(content: string, findTerms: TermFinder): (line: string
     // Search questions help with matching but make poor snippets.
     if (readLabelKey(line) === 'questions') return false;
     if (isBookkeepingField(readLabelKey(line)) && findTerms(removeLineLabel(line)).length === 0) return false;
-    // Version 0.4.0 and earlier copied a decision's title to its `**Decision**` field.
+    // A decision's `**Decision**` field may be a copy of its title.
     const text = toComparableText(removeLabel(line));
     return text !== '' && text !== title;
   };

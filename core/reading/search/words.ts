@@ -2,8 +2,8 @@
  * Splits text into words and their basic terms. A word is a run of letters and digits, or a part of a camelCase name.
  * Words are compared without accents and after English stemming.
  *
- * Don't change a word's basic terms. Older versions of ctx share the cache, and compute the same terms to erase an
- * entry from its index. Add new kinds of terms in terms.ts instead.
+ * The cache computes an entry's terms again to erase it from its index. So after a change to a word's basic terms,
+ * every stored index has to be rebuilt. New kinds of terms belong in terms.ts.
  */
 
 import { stemmer } from 'stemmer';

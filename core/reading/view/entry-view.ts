@@ -286,7 +286,7 @@ function describeReceived({ version, lifecycle, location, inCheckout }: VersionF
   };
 }
 
-/** Reads a record's label, path, authors and date. A copy, or what 0.7.0 mirrored, has only a label and a path. */
+/** Reads a record's label, path, authors and date. A copy, or a record that was mirrored as fields, has only a label and a path. */
 export function describeRecord({ type, content }: Pick<FileEntry, 'type' | 'content'>) {
   if (type !== 'decision') return undefined;
   const record = parseRecordContent(content);

@@ -9,7 +9,7 @@ import { organizationRequestSchema } from './settings';
 
 export interface MirrorList {
   readonly mirrors: readonly MirrorStatus[];
-  /** A hub of 0.7.0 leaves them out. */
+  /** Missing in a report about single mirrors. */
   readonly organizations?: readonly OrganizationStatus[];
   /** Why the nodes don't share their mirrors. */
   readonly notice?: string | undefined;

@@ -340,7 +340,7 @@ export class OrganizationService {
         leftOut,
         problems,
         unusedGlobs,
-        guideOnlyCount: plan.guideOnlyCount ?? 0,
+        guideOnlyCount: plan.guideOnlyCount,
         checkedAt: new Date().toISOString(),
       },
       dueAtMs: performance.now() + (isRateLimited ? RETRY_MS : HOUR_MS),

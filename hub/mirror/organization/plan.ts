@@ -48,18 +48,18 @@ interface Member {
 export interface OrganizationPlan {
   readonly organization: Organization;
   readonly repositoryCount: number;
-  /** How many more repositories the host reports than it lists. A hub of 0.8.0 leaves this out. */
-  readonly hiddenCount?: number | undefined;
+  /** How many more repositories the host reports than it lists. */
+  readonly hiddenCount: number;
   /** The repositories that its settings allow. */
   readonly selection: readonly Repository[];
   readonly additions: readonly Addition[];
   readonly changes: readonly MemberChange[];
-  /** The present mirrors that start to publish guides or images. A hub of 0.8.0 leaves this and the next two out. */
+  /** The present mirrors that start to publish guides or images. Only a preview with guides has this and the next. */
   readonly guideStarts?: readonly Addition[];
   /** The projects whose own `--no-guides` stays in effect. */
   readonly guideOptOuts?: readonly string[];
   /** How many repositories are left out that `--guides` would make projects. */
-  readonly guideOnlyCount?: number;
+  readonly guideOnlyCount: number;
   /** The names of the repositories that are left out, for each reason. */
   readonly leftOut: Readonly<Record<Omission | 'empty' | 'removed', readonly string[]>>;
   readonly problems: readonly RepositoryProblem[];

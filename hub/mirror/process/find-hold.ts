@@ -15,7 +15,7 @@ export interface HoldInput {
   /** The release keys of the held-back texts that an operator has allowed to be published. See `HeldEntry.key`. */
   readonly allowed: ReadonlySet<string>;
   readonly readText: (file: string) => string | undefined;
-  /** Lists the contents that earlier versions of ctx would publish for an item. */
+  /** Lists the contents that the hub may have for an item as legacy entries. */
   readonly listLegacyContents: (item: TipItem) => readonly string[];
 }
 

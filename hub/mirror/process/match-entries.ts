@@ -57,7 +57,7 @@ function matchCopies({ entries, copyPaths, records, chains, isReadable }: MatchI
   // A record with an empty `key` is a whole file, and not one of several in a decision log such as `DECISIONS.md`.
   const wholeRecords = records.filter(({ key }) => key === '');
   const wholeFiles = new Set(wholeRecords.flatMap(({ path, formerPaths = [] }) => [path, ...formerPaths]));
-  // Earlier versions also made copies of a record's parts, and of files that aren't records.
+  // A project may also have copies of a record's parts, and of files that aren't records.
   const leftovers = copies.filter(({ id, path }) => {
     if (wholeFiles.has(path)) return true;
     return isReadable(path) && parseMirrorMeta(chains.find(id)?.shown ?? {})?.isRecord === true;

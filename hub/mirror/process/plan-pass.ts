@@ -125,8 +125,7 @@ function isPublished(
   if (lastFinal === undefined || lastFinal.isWithheld || !isReviewedVersion(lastFinal)) return false;
 
   const hasNewHeading = kind === 'entry' && presentId !== undefined && chains.find(presentId) === undefined;
-  // A later draft with the same text needs a new version after it. Otherwise a client of 0.6.0 would see that its draft
-  // is merged, and try to promote it at every sync.
+  // A later draft with the same text needs a new version after it. Otherwise the draft would stay open.
   const hasOpenDraft = versions.slice(versions.indexOf(lastFinal) + 1).some((draft) => draft.content === content);
   const isSameKind = (parseMirrorMeta(lastFinal)?.isRecord === true) === (kind === 'record');
   return lastFinal.type === type && lastFinal.content === content && isSameKind && !hasNewHeading && !hasOpenDraft;
@@ -170,7 +169,7 @@ function buildStatusVersion(chain: Chain, shown: LoggedVersion, content: string,
 }
 
 /**
- * Leaves readers with an entry's text from before an upgrade of ctx (see `upgrade.ts`), and reports its file as waiting
+ * Leaves readers with an entry's text in its legacy layout (see `Upgrade`), and reports its file as waiting
  * for `--reread`. Only the status is updated, if the record was replaced or restored.
  */
 function keepLegacyText(file: string, chain: Chain | undefined, input: PassInput, plan: PlanInProgress): void {

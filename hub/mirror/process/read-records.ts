@@ -32,7 +32,7 @@ export interface TipRecords {
   readonly leftOut: readonly FileProblem[];
   /** The files that were looked at but gave no record, with the reason. */
   readonly failures: ReadonlyMap<string, string>;
-  /** The templates, and the pages that explain records. Released versions took some of those for records. */
+  /** The templates, and the pages that explain records. The hub may have some of those as records. */
   readonly nonRecords: ReadonlySet<string>;
   readonly problems: readonly FileProblem[];
   readonly notes: readonly FileProblem[];

@@ -87,7 +87,7 @@ export function listRecordsWithChapters(records: readonly string[], documents: r
 }
 
 export class RecordGuard {
-  /** The pages that 0.11.0 read as records, although they only explain them. */
+  /** The pages that are named like a decision log, but only explain records. */
   private readonly explanations: ReadonlySet<string>;
   private readonly recordFiles: ReadonlySet<string>;
   private readonly recordsByGroup: ReadonlyMap<string, readonly string[]>;
@@ -116,8 +116,8 @@ export class RecordGuard {
   }
 
   /**
-   * Whether a page only explains records, and isn't yet named with `--add-guides`. Version 0.11.0 took such a page for
-   * records, so readers only ever had parts of it, and publishing all of it needs an operator's consent.
+   * Whether a page only explains records, and isn't yet named with `--add-guides`. A hub may have parts of such a page as
+   * records, and may have erased some, so publishing all of it needs an operator's consent.
    */
   isWaitingExplanation(page: string): boolean {
     // A glob without a line number comes from `--add-guides`, and not from the project's settings.

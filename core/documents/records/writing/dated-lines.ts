@@ -95,7 +95,7 @@ export function fillHistoryColumn(name: string): string | undefined {
   return /^(?:info|description|changes?|comments?|notes?|summary)$/i.test(name) ? FIRST_STEP : undefined;
 }
 
-/** Matches a history's first version number, such as `1`, `0.1` or `v1.0.0`. */
+/** Matches a history's first version number, such as `1` or `v1.0.0`. */
 const FIRST_VERSION = /^v?[01](?:\.[01]){0,2}$/;
 
 /** Writes a history table with a neighbor's header, and one row that is modeled on that neighbor's first step. */

@@ -56,14 +56,14 @@ describe('titles in references', () => {
     assert.equal(formatReference({ origin: 'web', id: 'a', title: 'Secret plan' }), '(web/a)');
   });
 
-  it('are not part of the content, and mislead no version that takes them for a part of it', () => {
+  it('are not part of the content, and don't hide the references in a text that was shared with them', () => {
     fc.assert(
       fc.property(fc.constantFrom(...ENTRY_TYPES), titles, (type, title) => {
         const { content, legacyContent, tags } = read(type, write(type, title));
         const untitled = read(type, write(type));
         assert.deepEqual([content, tags], [untitled.content, untitled.tags]);
         assert.equal(removeFormatting(legacyContent), removeFormatting(untitled.legacyContent));
-        assert.equal(getDeclaredStage({ type, content: legacyContent }), 'obsolete');
+        assert.equal(getDeclaredStage({ type, content }), 'obsolete');
         assert.ok(isSupersededBy(legacyContent, ['new']));
         assert.equal(findSuccessorReference(legacyContent)?.id, 'new');
         assert.deepEqual(findReplacedReferences(legacyContent), findReplacedReferences(content));
@@ -83,6 +83,11 @@ describe('titles in references', () => {
         assert.equal(removeFormatting(content), removeFormatting(read(type, write(type)).content));
       }
     }
+  });
+
+  it('stay out of the content if a file has them in a comment', () => {
+    const text = '## [2026-01-02] T\n\n**Status**: Superseded by (a) <!-- "Cards, accepted" --> on 2026-03-20';
+    assert.equal(read('decision', text).content, 'T\n\n**Status**: Superseded by (a) on 2026-03-20');
   });
 
   it('are told from other quotations', () => {
