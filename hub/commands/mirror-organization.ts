@@ -58,7 +58,7 @@ export async function addOrganization(run: MirrorRun, settings: OrganizationRequ
   const { io, flags } = run;
   if (io.stderrIsTty) io.stderr('Listing the repositories…\n');
   const preview = await requestWithProgress<OrganizationPreview>(run, 'Looking for ADRs', 'org_preview', settings);
-  const { planId, organization, additions, guideOnlyCount = 0 } = preview;
+  const { planId, organization, additions, guideOnlyCount } = preview;
   if (flags.guides === true) await suggestSemanticSearch(run.dataDir, io);
 
   if (flags.dryRun === true) {

@@ -255,7 +255,7 @@ function prepareReread(run: MirrorRun, mirror: MirrorStatus): PreviewRequest | u
     skip(run, project, new HubError('config', 'The mirror is paused. First run: ctx hub mirror --resume'));
     return undefined;
   }
-  if (lastPass?.baseline?.keepsText === false) {
+  if (lastPass?.baseline.keepsText === false) {
     run.io.stderr(`${project} has nothing to reread.\n`);
     return undefined;
   }

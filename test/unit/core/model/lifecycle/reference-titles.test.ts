@@ -56,7 +56,7 @@ describe('titles in references', () => {
     assert.equal(formatReference({ origin: 'web', id: 'a', title: 'Secret plan' }), '(web/a)');
   });
 
-  it('are not part of the content, and don't hide the references in a text that was shared with them', () => {
+  it('are not part of the content, and hide no references in a text that was shared with them', () => {
     fc.assert(
       fc.property(fc.constantFrom(...ENTRY_TYPES), titles, (type, title) => {
         const { content, legacyContent, tags } = read(type, write(type, title));
