@@ -148,7 +148,7 @@ async function printFeed(
     io.stderr(`There are more. ${canContinue ? 'Run this command again, or raise' : 'Raise'} --limit to see them.\n`);
 }
 
-/** Marks what the user has seen as read. That is everything, unless the feed was filtered or cut short. */
+/** Marks what the user has seen as read. That is everything, unless the feed was filtered or incomplete. */
 async function markShownItems(
   page: UserFeed,
   { since, project, kind }: EntryQuery,
@@ -156,7 +156,7 @@ async function markShownItems(
   io: ProgramIo,
 ): Promise<void> {
   const isFiltered = since !== undefined || project !== undefined || kind !== undefined;
-  const isComplete = !page.hasMore && !page.hasMoreReplies && !isFiltered;
+  const isComplete = !page.hasMore && !page.hasMoreReplies && !page.lacksNotes && !isFiltered;
   if (isComplete) return markReadUpTo(readerPaths, io.env, page.lastSequence);
   await markAsRead(readerPaths, io.env, [...page.entries, ...page.mentions, ...page.backlogEntries]);
   await markAnswersRead(readerPaths, io.env, [...page.answers, ...page.replied.flatMap(({ replies }) => replies)]);

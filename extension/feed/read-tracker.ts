@@ -3,13 +3,12 @@
 import type * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
 import { SerialQueue } from '../../core/base/serial-queue';
-import { updateReadMark } from '../../core/client/cache/read-marks';
 import { watchFiles } from '../../core/machine/files/file-watch';
-import type { ReadMark } from '../../core/model/entry/read-mark';
 import { throttle } from '../common/throttle';
 import type { Project } from '../project/project';
 import type { FeedReadState } from './feed-model';
 import type { LoadedReadState } from './read-state';
+import { moveWorkspaceReadMark } from './upgrade/workspace-read-mark';
 
 const RELOAD_THROTTLE_MS = 300;
 
@@ -76,7 +75,7 @@ export class ReadTracker {
 
   private async load(): Promise<void> {
     this.isLoadWaiting = false;
-    await this.migrateMark();
+    await moveWorkspaceReadMark(this.project, this.services.workspaceState);
     const state = await this.services.loadReadState(this.project);
     if (state === undefined || this.isClosed) return;
     if (this.watcher?.file !== state.markFile) {
@@ -86,16 +85,5 @@ export class ReadTracker {
     // Don't show this state while a change is waiting to be written, because the state is older than that change.
     if (this.pendingWriteCount === 0) this.show(state);
     this.hasLoaded = true;
-  }
-
-  /** Moves the read mark that version 0.3 kept for each workspace into the shared file. */
-  private async migrateMark(): Promise<void> {
-    const { workspaceState } = this.services;
-    const { id, paths, connection } = this.project;
-    const key = `read:${id}:${connection?.hubId ?? ''}`;
-    const oldMark = workspaceState.get<ReadMark>(key);
-    if (oldMark === undefined) return;
-    if ((await updateReadMark(paths, process.env, (mark) => mark, oldMark)) !== undefined)
-      await workspaceState.update(key, undefined);
   }
 }

@@ -11,7 +11,10 @@ import { withFileErrors } from '../../core/machine/files/file-errors';
 import { readFreeBytes } from '../data-dir/disk';
 import { DIMENSIONS, type StoredVector, toStoredVector } from './vectors';
 
-const SCHEMA = ['create table vectors (hash text primary key, vector text not null) without rowid'];
+const SCHEMA = {
+  version: 1,
+  statements: 'create table vectors (hash text primary key, vector text not null) without rowid',
+};
 /** The remaining disk space is left for the log. */
 const MIN_FREE_BYTES = 128 * 1024 * 1024;
 const ROWS_PER_READ = 2_000;

@@ -19,7 +19,6 @@ import { EntryReader } from '../../core/machine/cache-db/entry-reader';
 import { describeEntryText } from '../../core/machine/cache-db/path-targets';
 import { selectSearchCandidates } from '../../core/machine/cache-db/queries';
 import { selectReferencedRecords } from '../../core/machine/cache-db/record-queries';
-import { removeAdoptionEntries } from '../../core/machine/cache-db/remove-adoption';
 import { addSimilarCandidates } from '../../core/machine/cache-db/similar-candidates';
 import type { Sqlite, SqlValue } from '../../core/machine/database/sqlite';
 import { findShortIds } from '../../core/machine/lookup/agent-ids';
@@ -286,11 +285,11 @@ export class EntryIndex {
 
   /**
    * Opens the index.
-   * @returns the index's log cursor and the first indexed sequence number
+   * @returns the first indexed sequence number, and the index's log cursor unless it must be reset
    */
   async open(): Promise<{ readonly cursor: Cursor | undefined; readonly firstSequence: number }> {
-    const { cursor } = await this.cache.beginSync(undefined, false);
-    await removeAdoptionEntries(this.cache);
+    const progress = await this.cache.beginSync(undefined, false);
+    const cursor = progress.lacksNotes === true ? undefined : progress.cursor;
     const firstSequence = await this.cache.read((sql) => {
       sql.exec(INDEX_STATEMENTS);
       return sql.all('select min(sequence) first from entries')[0]?.['first'];
@@ -308,17 +307,6 @@ export class EntryIndex {
     await this.open();
     const marks = parseLogLines(lines).marks.filter(({ kind }) => kind !== 'shown' && kind !== 'hidden');
     await this.cache.applyBatch({ afterSequence: 0, entries: [], marks, cursor });
-  }
-
-  /** Whether an older version of ctx has indexed lines without their notes. */
-  async lacksNotes({ sequence }: Cursor): Promise<boolean> {
-    return ((await this.cache.notesCursor())?.sequence ?? 0) < sequence;
-  }
-
-  /** @param lines see {@link reset} */
-  async backfillNotes(cursor: Cursor, lines: Uint8Array): Promise<void> {
-    const { epoch = '' } = (await this.cache.progress()) ?? {};
-    await this.cache.backfillNotes(epoch, { afterSequence: 0, marks: parseLogLines(lines).marks, cursor });
   }
 
   /**

@@ -34,7 +34,7 @@ import { computeFindings } from '../../core/reading/review/findings';
 import type { EntryQuery } from '../../core/reading/view/entry-query';
 import type { ReceivedView } from '../../core/reading/view/entry-view';
 
-/** Matches the entries that an earlier version of ctx took for records. They aren't listed. */
+/** Matches the entries that were shared as records by mistake. They aren't listed. */
 const MISTAKEN_CONDITION = `instr(line, '\\n${STATUS_MARKER}${NOT_A_RECORD_STATUS}')`;
 
 /** Matches every entry that may be an open proposal. Only its other versions tell whether it is one. */
@@ -59,9 +59,6 @@ export interface TimelinePlaces {
 
 /** Covering indexes, so that lists and counts never read entry text. */
 export const INDEX_STATEMENTS = `
-  drop index if exists by_time;
-  drop index if exists by_news;
-  drop index if exists proposals;
   create index if not exists timeline on entries (${LISTED_TIME}, sequence, written, type, origin, newest);
   create index if not exists open_proposals on entries (${LISTED_TIME}, sequence) where ${PROPOSAL_CONDITION};
   create index if not exists by_kind on entries (origin, type, written, newest);

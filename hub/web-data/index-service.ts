@@ -381,11 +381,7 @@ export class IndexService {
     await this.pendingBackfill;
     const { cursor, firstSequence } = await this.alertOnFailure(this.worker.call('open'));
     this.firstSequence = firstSequence;
-    if (cursor !== undefined && (await log.hasCursor(cursor))) {
-      if (await this.alertOnFailure(this.worker.call('lacksNotes', cursor)))
-        await this.alertOnFailure(this.worker.call('backfillNotes', cursor, await this.readMarksUpTo(cursor)));
-      return cursor;
-    }
+    if (cursor !== undefined && (await log.hasCursor(cursor))) return cursor;
     const head = log.head();
     await this.alertOnFailure(this.worker.call('reset', head, await this.readMarksUpTo(head)));
     this.firstSequence = head.sequence + 1;

@@ -104,7 +104,7 @@ describe('planted files', () => {
       }
     });
 
-    for (const name of ['hub/mirror.jsonl', 'hub/outbox.jsonl', 'TASKS.md']) {
+    for (const name of ['hub/outbox.jsonl', 'TASKS.md']) {
       it(`${what} in place of ${name} is reported by doctor, not read`, async () => {
         plant(name, make);
         const { code, stdout, stderr } = await project.ctx(['doctor']);
@@ -115,7 +115,7 @@ describe('planted files', () => {
     }
 
     for (const [name, args] of [
-      ['hub/mirror.jsonl', ['connection', 'sync']],
+      ['hub/shared.jsonl', ['connection', 'sync']],
       ['hub/.gitignore', ['connection', 'sync']],
     ] as const) {
       it(`${what} in place of ${name} is not read by ctx ${args.join(' ')}`, async () => {

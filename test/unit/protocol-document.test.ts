@@ -101,9 +101,9 @@ describe('the protocol reference', () => {
     const said = section('## Project directory');
     const project = projectPaths(process.cwd());
     const folder = buildHubFolder(project, {}, Buffer.alloc(32), project.root);
-    const { connection, outbox, rejected, ledger, mirrorState, quarantineDir, mirrorLock } = folder;
-    const sealed = [connection, outbox, rejected, ledger, mirrorState].map(({ file }) => file);
-    const others = [quarantineDir, mirrorLock, folder.outboxLock, folder.sendLock, project.filesLock];
+    const { connection, outbox, rejected, ledger, quarantineDir } = folder;
+    const sealed = [connection, outbox, rejected, ledger].map(({ file }) => file);
+    const others = [quarantineDir, folder.outboxLock, folder.sendLock, project.filesLock];
     for (const file of [...Object.values(project.files), ...sealed, ...others]) {
       const name = path.basename(file);
       assert.ok(said.includes(name), name);
@@ -124,7 +124,9 @@ describe('the protocol reference', () => {
 
   it('lists every local cache table', () => {
     const documented = named(section('### Local cache'));
-    const tables = CACHE_SCHEMA.join('').match(/(?<=create (?:virtual )?table )\w+/g) ?? assert.fail('no tables');
+    const tables =
+      CACHE_SCHEMA.statements.match(/(?<=create (?:virtual )?table (?:if not exists )?)(?!if )\w+/g) ??
+      assert.fail('no tables');
     for (const table of tables) assert.ok(documented.includes(table), table);
   });
 

@@ -15,7 +15,6 @@ import type { ProjectPaths } from '../project/project-directory';
 import { listConnectedProjects } from '../state/connected-projects';
 import { type Connection, deleteConnection, writeConnection } from '../state/connection-file';
 import { findHubFolder, ensureHubFolder } from '../state/hub-folder';
-import { removeLegacyMirror } from './legacy-mirror';
 import { removeExport } from './markdown-export';
 import {
   getFrozenCachePath,
@@ -25,6 +24,7 @@ import {
   getCachePath,
   createProjectCache,
 } from './project-cache';
+import { removeReceivedFiles } from './upgrade/received-files';
 
 const doNothing = (): undefined => undefined;
 
@@ -105,7 +105,7 @@ export async function disconnect(paths: ProjectPaths, env: Env): Promise<boolean
   const folder = findHubFolder(paths, env);
   if (folder === undefined || !(await deleteConnection(paths, env))) return false;
   await removeExport(paths);
-  await removeLegacyMirror(folder);
+  await removeReceivedFiles(folder);
   await pruneCaches(env);
   return true;
 }

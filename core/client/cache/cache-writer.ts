@@ -21,7 +21,6 @@ import {
   selectRetractions,
 } from '../../machine/cache-db/entry-cache';
 import { selectProjectEntries } from '../../machine/cache-db/queries';
-import { removeAdoptionEntries } from '../../machine/cache-db/remove-adoption';
 import type { Env } from '../../machine/files/platform';
 import { ENTRY_TYPES, type StoredEntry } from '../../model/entry/entry';
 import { skipWithheldVersions } from '../../model/entry/version-chains';
@@ -38,8 +37,7 @@ import type { Outbox } from '../outbox/outbox';
 import type { Connection } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
 import type { HubSession, FeedFilter } from '../transport/hub-session';
-import { readRetractedIds, selectOnlyMarks } from '../transport/mark-pages';
-import { readSyncPages } from '../transport/sync-pages';
+import { readRetractedIds } from '../transport/mark-pages';
 import { readAuthorizedSequence, saveAuthorizedSequence } from './authorized-position';
 import { freezeCache, releaseCache, unfreezeCache } from './cache-lifecycle';
 import { ExportScheduler } from './export-scheduler';
@@ -54,6 +52,7 @@ import {
   createProjectCache,
   buildCacheView,
 } from './project-cache';
+import { fetchMissingNotes } from './upgrade/missing-notes';
 
 export interface CacheListener {
   readonly env: Env;
@@ -121,8 +120,6 @@ export class CacheWriter {
     const { ledger, exporter } = writer;
     await ledger.load();
     await writer.reloadProgress();
-    const hadAdoptionEntries = await removeAdoptionEntries(writer.cache.entries);
-    if (hadAdoptionEntries) exporter.schedule(['convention']);
     writer.reportedSequence = getSequence(writer.appliedCursor);
     exporter.exportedPosition = readExportPosition(folder.project);
 
@@ -285,43 +282,12 @@ export class CacheWriter {
     });
   }
 
-  /**
-   * Fetches the entries that are missing after a legacy mirror was migrated. Legacy mirrors stored only entries from
-   * other projects.
-   */
-  async fetchMissingProjects(session: Pick<HubSession, 'syncPage'>): Promise<void> {
-    const { project } = this.options.connection;
-    const endCursor = this.progress?.cursor;
-    for (const origin of this.progress?.lacks ?? []) {
-      if (origin === project || endCursor === undefined) continue;
-      const pages = readSyncPages(session, { ...this.filter, origins: [origin], to: endCursor });
-      for await (const page of pages) {
-        const { receivedEntries } = classifyIncoming(page.entries, { ...this.incomingFilter, origins: [origin] });
-        const entries = skipWithheldVersions(receivedEntries, page.withheld ?? []);
-        const completedProject = page.more ? undefined : origin;
-        await this.cache.entries.backfill(entries, completedProject);
-        this.options.onEntries(receivedEntries);
-      }
-      this.exporter.schedule(ENTRY_TYPES);
-    }
-  }
-
-  /** Fetches the flags, answers and replies that an older version of ctx has passed over. */
-  async fetchMissingNotes(session: Pick<HubSession, 'syncPage'>): Promise<void> {
-    const { progress, appliedCursor: endCursor } = this;
-    const { entries, connection } = this.cache;
-    if (progress === undefined || endCursor === undefined) return;
-    const cursor = await entries.notesCursor();
-    if (getSequence(cursor) >= endCursor.sequence) return;
-
-    const request = { ...selectOnlyMarks(connection.project), since: progress.since, to: endCursor };
-    let afterSequence = getSequence(cursor);
-    for await (const page of readSyncPages(session, { ...request, cursor })) {
-      const { marks } = classifyIncoming(page.entries, this.incomingFilter);
-      await entries.backfillNotes(progress.epoch, { afterSequence, marks, cursor: page.cursor });
-      afterSequence = page.cursor.sequence;
-      if (marks.length > 0) this.options.onCacheReplaced?.();
-    }
+  /** Fetches the notes and replies that an upgraded cache lacks. */
+  async completeNotes(session: Pick<HubSession, 'syncPage'>): Promise<void> {
+    if (this.progress?.lacksNotes !== true) return;
+    await fetchMissingNotes(session, this.cache.entries, this.connection.project);
+    this.progress = { ...this.progress, lacksNotes: undefined };
+    this.options.onCacheReplaced?.();
   }
 
   /** Recovers when the hub's log has diverged: requeues the entries that this machine sent, and resyncs the rest. */
@@ -353,7 +319,7 @@ export class CacheWriter {
     if (this.isAuthorized) return getSequence(this.appliedCursor);
     const epoch = this.progress?.epoch;
     const authorizedSequence = readAuthorizedSequence(this.cache, epoch);
-    // Earlier versions of ctx recorded only the export's position.
+    // The marker file may be missing, and then only the export tells.
     const exportedSequence = readExportedSequence(this.options.folder.project, epoch) ?? 0;
     return Math.max(authorizedSequence, exportedSequence);
   }

@@ -25,9 +25,9 @@ import { type HubFolder, listOtherFolders } from '../state/hub-folder';
 import { removeIndexFiles } from '../state/index-folder';
 import { pruneCaches } from './cache-lifecycle';
 import { listJournals } from './journal-list';
-import { listLegacyMirrorFiles, removeLegacyMirror } from './legacy-mirror';
 import { getExportPath, getMarkdownPath, writeExport } from './markdown-export';
 import { isSameHub, getCachePath, createProjectCache, type ProjectCache } from './project-cache';
+import { removeReceivedFiles } from './upgrade/received-files';
 
 type RetractedIds = Pick<Retraction, 'origin' | 'ids'>;
 type LinePredicate = (line: string) => boolean;
@@ -69,19 +69,6 @@ const listJsonLineFiles = (dir: string): string[] =>
   listDirectory(dir)
     .filter((name) => name.endsWith('.jsonl'))
     .map((name) => path.join(dir, name));
-
-/**
- * Deletes the legacy mirror written by ctx 0.1 if the mirror contains retracted text. If the user runs ctx 0.1 again,
- * that version rebuilds the mirror from the hub.
- */
-async function eraseFromLegacyMirror(folder: HubFolder, retractions: readonly RetractedIds[]): Promise<void> {
-  if (retractions.length === 0) return;
-  const affectedFiles = await findFilesWithMatch(
-    listLegacyMirrorFiles(folder),
-    createRetractedLineMatcher(retractions),
-  );
-  if (affectedFiles.length > 0) await removeLegacyMirror(folder);
-}
 
 /** Whether a line of the Markdown export shows a flag, whose note may have been erased. See `formatFlag`. */
 const isFlagLine = (line: string): boolean => line.includes(' marked this ');
@@ -164,7 +151,7 @@ export async function eraseRetracted(
     await collectFailure((folder ?? backup).dir, eraseFromLedger(project, retractions));
     if (folder === undefined) continue;
     await collectFailure(folder.project.hubDir, eraseFromExport(folder, env, connection, retractions));
-    await collectFailure(folder.dir, eraseFromLegacyMirror(folder, retractions));
+    await collectFailure(folder.dir, removeReceivedFiles(folder));
   }
 
   // An index that is built from now on finds the retraction in its ledger, and leaves the text out.
@@ -172,10 +159,7 @@ export async function eraseRetracted(
   return failures;
 }
 
-/**
- * Runs a "sweep": applies a database's retractions to the user's other files, including retractions received by an
- * earlier version of ctx.
- */
+/** Runs a "sweep": applies a database's retractions to the user's other files. */
 export async function sweepRetractions(
   folder: HubFolder,
   { connection, entries }: ProjectCache,
@@ -187,9 +171,6 @@ export async function sweepRetractions(
   }));
   if (cacheState?.progress === undefined) return;
   const { progress, retractions } = cacheState;
-  // Always check this project's legacy mirror. If the project had only been used with ctx 0.1, earlier cleanups
-  // couldn't have found it.
-  await eraseFromLegacyMirror(folder, retractions);
   if (progress.swept === retractions.length) return;
   const failures = await eraseRetracted(folder.env, connection, retractions);
   for (const failure of failures) log(`Retracted text may remain in ${failure.path}: ${failure.reason}`);

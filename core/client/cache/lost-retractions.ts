@@ -7,7 +7,6 @@
 
 import { HubError, onHubError } from '../../base/errors';
 import { shellCommand } from '../../base/shell-quote';
-import { isUnknownRequest } from '../../model/protocol/unknown-request';
 import type { Outbox } from '../outbox/outbox';
 import { getErasure, type Ledger, type SharedRecord } from '../outbox/share-ledger';
 import type { HubSession } from '../transport/hub-session';
@@ -26,8 +25,7 @@ const mayBeLost = (record: SharedRecord, confirmedSequence: number): boolean =>
   record.unconfirmed === true || (getErasure(record)?.is_own === true && record.sequence > confirmedSequence);
 
 function describeRefusal(id: string, error: HubError): string {
-  const reason = isUnknownRequest(error) ? 'The hub is too old to take it back.' : error.message;
-  return `The hub has lost your retraction of entry ${id}, so readers may get its text. ctx will try again. ${reason}`;
+  return `The hub has lost your retraction of entry ${id}, so readers may get its text. ctx will try again. ${error.message}`;
 }
 
 /** @returns whether the hub has taken the request */

@@ -19,7 +19,7 @@ import type { SyncSnapshot } from '../../model/sync/sync-state';
 import type { Connection } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
 import { readExportPosition, formatExportPosition } from './markdown-export';
-import { createProjectCache, SESSION_FORMAT } from './project-cache';
+import { createProjectCache } from './project-cache';
 
 /**
  * The not-modified check runs only if the last session waited less than this for the hub. A slower hub, or a hub behind
@@ -57,14 +57,9 @@ export async function loadLastSync(
   const { entries } = createProjectCache(env, connection, onWarning);
   const progress = await entries.progress();
   const exportPosition = readExportPosition(folder.project);
-  const files = [folder.connection, folder.outbox, folder.ledger, folder.rejected, folder.mirrorState];
+  const files = [folder.connection, folder.outbox, folder.ledger, folder.rejected];
   const localFingerprint = sha256Hex(
-    JSON.stringify([
-      SESSION_FORMAT,
-      { ...progress, at: '' },
-      exportPosition,
-      files.map(({ file }) => getFileStamp(file)),
-    ]),
+    JSON.stringify([{ ...progress, at: '' }, exportPosition, files.map(({ file }) => getFileStamp(file))]),
   );
   const file = path.join(folder.backupDir, 'last-session');
 

@@ -19,9 +19,9 @@ import { LocalIndex } from '../local-index/local-index';
 import { readVersions } from '../outbox/entry-versions';
 import { getLocalId } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
-import { type Connection, readConnection, writeConnection } from '../state/connection-file';
+import { type Connection, readConnection } from '../state/connection-file';
 import { findHubFolder, ensureHubFolder, getArchivedLedgerName, type HubFolder } from '../state/hub-folder';
-import { readLegacyMirror, removeLegacyMirror } from './legacy-mirror';
+import { removeReceivedFiles } from './upgrade/received-files';
 
 const getHubIdentity = ({ hub_id, trust, hub_addr }: Connection): readonly string[] => [
   hub_id,
@@ -66,18 +66,12 @@ export function getBackoffPath(env: Env, connection: Connection): string {
 }
 
 /**
- * Part of the hashes that let a command skip its own session. Versions before 0.13.0 share the cache, but don't store
- * replies, so this version can't rely on their sessions.
- */
-export const SESSION_FORMAT = 5;
-
-/**
  * Returns the path of a heartbeat file that is written every few seconds while a process listens to the hub. Each token
  * has its own file, because another project's session doesn't prove that this project still has read access. So
  * does each worktree, because a session updates only its own folder's ledger.
  */
 export const getLiveMarkerPath = (env: Env, connection: Connection): string =>
-  `${getCachePath(env, connection)}-live-${computeShortHash([SESSION_FORMAT, connection.token, connection.borrowed?.by])}`;
+  `${getCachePath(env, connection)}-live-${computeShortHash([connection.token, connection.borrowed?.by])}`;
 export const LIVE_MARKER_INTERVAL_MS = 2_000;
 
 export interface ProjectCache {
@@ -95,26 +89,15 @@ export const createProjectCache = (
   entries: new EntryCache(getCachePath(env, connection), onWarning),
 });
 
-/** Opens the project's cache, migrating its legacy mirror if there is one. */
 export async function openProjectCache(
   folder: HubFolder,
   env: Env,
   connection: Connection,
   onWarning: (message: string) => void,
 ): Promise<ProjectCache> {
-  const cache = createProjectCache(env, connection, onWarning);
-  if (!fs.existsSync(folder.mirrorState.file)) return cache;
-  if ((await cache.entries.progress())?.adopted?.includes(folder.dir) === true) return cache;
-
-  const legacyMirror = await readLegacyMirror(folder, connection);
-  if (legacyMirror === undefined) return cache;
-
-  const mirrorConnection = { ...connection, access: legacyMirror.access };
-  const migratedCache = createProjectCache(env, mirrorConnection, onWarning);
-  await migratedCache.entries.importLegacyMirror(folder.dir, connection.project, legacyMirror);
-  if (legacyMirror.access !== undefined) await writeConnection(folder.project, env, mirrorConnection);
-  await removeLegacyMirror(folder);
-  return migratedCache;
+  // The folder may be read-only. A retraction tries again, and reports a failure.
+  await removeReceivedFiles(folder).catch(() => undefined);
+  return createProjectCache(env, connection, onWarning);
 }
 
 /**

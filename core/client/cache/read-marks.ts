@@ -35,7 +35,7 @@ export interface StoredReadMark extends ViewMark {
   readonly upToTime?: string | undefined;
   /** When the user last read the feed, by this machine's clock. */
   readonly lookedAt?: string | undefined;
-  /** Whether the mark was taken over from an earlier version of the editor, which happens at most once. */
+  /** Whether the mark was taken over from the editor's workspace state, which happens at most once. */
   readonly isSeeded?: boolean | undefined;
 }
 
@@ -84,9 +84,7 @@ export async function startReadMarks(
   await editMarks(getReadMarksPath(env, hub), addFirstMark).catch(onHubError(() => undefined));
 }
 
-/**
- * Estimates a mark for a user who has none, as version 0.3 did: an entry is unread for a day, or until it was listed.
- */
+/** Estimates a mark for a user who has none: an entry is unread for a day, unless `seen.jsonl` lists it. */
 async function estimateMark(paths: ProjectPaths, env: Env, cache: ProjectCache): Promise<StoredReadMark | undefined> {
   const { values = [] } = (await findHubFolder(paths, env)?.readSequences.read()) ?? {};
   const [saved] = values as readonly { readonly sequences?: readonly number[] }[];
@@ -154,7 +152,7 @@ function noteMove(mark: StoredReadMark, { connection }: ProjectCache): StoredRea
 /**
  * Changes the mark under a lock, so that the editor and a terminal don't undo each other's changes.
  * @param paths a connected project
- * @param seed the mark that an earlier version of the editor kept. The first one replaces a mark that the user
+ * @param seed a mark from the editor's workspace state. The first one replaces a mark that the user
  * hasn't moved, and later ones are merged.
  * @returns the new mark, or `undefined` if the project isn't connected, or has neither a mark nor any entries yet
  */

@@ -141,8 +141,7 @@ export class SyncSession {
     await writer.applyAccess(session.hello);
     // Save the read limits, which determine the entries that this project may show while offline.
     if (accessKey(connection.value?.access) !== accessKey(access)) await connection.save({ access });
-    await writer.fetchMissingProjects(session);
-    await writer.fetchMissingNotes(session);
+    await writer.completeNotes(session);
   }
 
   /** Listens from the start of the log, after the hub's log has diverged. */

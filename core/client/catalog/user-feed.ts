@@ -70,6 +70,8 @@ export interface UserFeed extends Feed {
   /** The entries with replies for the user. */
   readonly replied: readonly RepliedEntry[];
   readonly hasMoreReplies: boolean;
+  /** Whether the cache may lack some replies and answers until its next sync. */
+  readonly lacksNotes: boolean;
   readonly reader: FeedReader;
   /** When the user last read the feed (RFC 3339). */
   readonly lookedAt: string | undefined;
@@ -188,6 +190,7 @@ export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Prom
     answers,
     replied: replied.slice(0, MAX_REPLIED_ENTRIES),
     hasMoreReplies: replied.length > MAX_REPLIED_ENTRIES,
+    lacksNotes: summary.progress?.lacksNotes === true,
     reader,
     hasMore: feed.hasMore || backlogEntries.length > room,
     imports,

@@ -59,11 +59,8 @@ export function buildHubFolder(project: ProjectPaths, env: Env, key: Uint8Array,
     ledger: createSignedFile('shared.jsonl'),
     /** The entry IDs from the current branch's history. They are cached so that Git runs only once per commit. */
     branchIds: createSignedFile('branch.jsonl'),
-    /** What an older version of ctx has listed. It is read only to estimate a first read mark. */
+    /** The entries that were listed before the user had a read mark. It is read only to estimate a first read mark. */
     readSequences: createSignedFile('seen.jsonl'),
-    /** The state of the legacy mirror, which was written by older versions of ctx. */
-    mirrorState: createSignedFile('mirror.jsonl'),
-    mirrorLock: joinNormalized(dir, '.mirror.lock'),
     quarantineDir: joinNormalized(dir, 'set-aside'),
     /** Held briefly while the outbox, rejected list or ledger is updated. */
     outboxLock: joinNormalized(dir, '.outbox.lock'),

@@ -8,7 +8,6 @@
  * - A "mark" is a line in the hub's log that redacts, hides, unhides (`shown`) or flags entries.
  * - A "note" is a flag on an entry, the answer that clears it, or a reply.
  * - The "export" is the Markdown copy of recent entries in a project's folder.
- * - A "legacy mirror" is the copy of the hub's entries that ctx 0.1 kept in each project.
  */
 
 import fs from 'node:fs';
@@ -20,28 +19,25 @@ import { toStanding } from '../../model/entry/standing';
 import { getDeclaredStage } from '../../model/entry/status';
 import { buildVersionChains, selectFairShare } from '../../model/entry/version-chains';
 import type { Cursor } from '../../model/protocol/log-line';
-import { markToFlag, type EntryFlags, replacesFlag } from '../../model/sync/entry-flags';
+import { markToFlag, replacesFlag } from '../../model/sync/entry-flags';
 import type { SequencedMark } from '../../model/sync/validate-incoming';
 import { Database } from '../database/database';
 import type { Sqlite } from '../database/sqlite';
 import { hasMarkAfter, saveMarkPosition, selectFlags } from './flag-queries';
-import { addToIndex, addCheckedStatus, removeFromIndex, updateIndex, updateIndexUnlessReadOnly } from './index-writer';
+import { addToIndex, indexNextBatch, type IndexOptions, removeFromIndex } from './index-writer';
 import {
-  applyNoteBatch,
+  applyToNotes,
   type CachedNote,
   deleteVersionNotes,
   eraseNotes,
   insertNotes,
   NOTES_ORIGIN,
   selectAllNotes,
-  selectNotesCursor,
   selectNotes,
 } from './note-table';
 import { insertReplies, selectAllReplies } from './reply-table';
 import { CLEAR_STATEMENTS, CACHE_SCHEMA } from './schema';
-import type { MarkBatch } from './side-cursor';
 import { parseStoredEntry, serializeEntry } from './stored-line';
-import { updateTermCounts } from './term-counts';
 
 /** The cache's position in the hub's log, and the range that was requested. */
 export interface SyncProgress {
@@ -53,10 +49,8 @@ export interface SyncProgress {
   readonly since?: string | undefined;
   /** The sequence number of the last mark that unhid entries. Each such mark triggers a full resync. */
   readonly shown?: number | undefined;
-  /** Projects whose own entries are missing, because the cache was migrated from those projects' legacy mirrors. */
-  readonly lacks?: readonly string[] | undefined;
-  /** The folders whose legacy mirrors have been migrated into this cache. */
-  readonly adopted?: readonly string[] | undefined;
+  /** Set by an upgrade if notes or replies before the cursor may be missing. The next sync fetches them. */
+  readonly lacksNotes?: true | undefined;
   /** When the hub last responded (RFC 3339), according to this machine's clock. */
   readonly at?: string | undefined;
   /**
@@ -99,13 +93,6 @@ export interface ReceivedBatch {
   readonly entries: readonly StoredEntry[];
   readonly marks: readonly SequencedMark[];
   readonly cursor: Cursor;
-}
-
-/** The contents of a project's legacy mirror. */
-export interface LegacyCacheData {
-  readonly entries: readonly StoredEntry[];
-  readonly flags: EntryFlags;
-  readonly progress: Partial<SyncProgress> & { readonly cursor: Cursor };
 }
 
 /** The number of entries copied per transaction. The limit lets other processes search during a long copy. */
@@ -159,12 +146,6 @@ function linkVersions(sql: Sqlite, origin: string, versions: readonly StoredEntr
 }
 
 /**
- * Adds to the number and the total length of the cached entries. This statement targets a single row, because SQLite
- * flushes the full-text index before any statement that may change several rows.
- */
-const UPDATE_TOTALS = 'update totals set entries = entries + ?, length = length + ? where rowid = 1';
-
-/**
  * Gives a new version its predecessor's timestamp, because readers want to know when a decision was made, not when it
  * was edited. A version with a different title is treated as a new decision.
  */
@@ -178,7 +159,7 @@ function withOriginalTimestamp(sql: Sqlite, entry: StoredEntry): StoredEntry {
 }
 
 /** @returns whether the entry is new */
-function insertEntry(sql: Sqlite, receivedEntry: StoredEntry): boolean {
+function insertEntry(sql: Sqlite, receivedEntry: StoredEntry, options: IndexOptions): boolean {
   const { sequence, id, origin, type, supersedes } = receivedEntry;
   if (sql.all('select 1 from entries where sequence = ?', sequence).length > 0) return false;
 
@@ -197,16 +178,14 @@ function insertEntry(sql: Sqlite, receivedEntry: StoredEntry): boolean {
   ];
   sql.run('insert into entries values (?, ?, ?, ?, ?, ?, ?, ?, ?)', ...values);
 
-  sql.run(UPDATE_TOTALS, 1, entry.content.length);
   sql.run('insert into copied values (?, ?, ?, ?)', type, sequence, origin, Math.ceil(line.length / SLOT_LENGTH));
-  addToIndex(sql, entry);
-  addCheckedStatus(sql, sequence);
+  addToIndex(sql, entry, options);
   return true;
 }
 
 /** Inserts entries, and then links each one's versions once, because linking rewrites all of the earlier versions. */
-function insertEntries(sql: Sqlite, entries: readonly StoredEntry[]): void {
-  const insertedEntries = entries.filter((entry) => insertEntry(sql, entry));
+function insertEntries(sql: Sqlite, entries: readonly StoredEntry[], options: IndexOptions): void {
+  const insertedEntries = entries.filter((entry) => insertEntry(sql, entry, options));
   for (const [origin, projectEntries] of groupBy(insertedEntries, (entry) => entry.origin)) {
     const chains = buildVersionChains(projectEntries);
     // Stored versions may connect several chains. Starting with the latest one moves those versions only once.
@@ -236,7 +215,7 @@ function trimExportSet(sql: Sqlite): void {
 }
 
 /**
- * Removes an entry. The full-text index needs the original text in order to delete the entry.
+ * Removes an entry, but not its flag or its notes.
  * @returns whether the entry existed
  */
 function removeEntry(sql: Sqlite, origin: string, id: string): boolean {
@@ -248,7 +227,6 @@ function removeEntry(sql: Sqlite, origin: string, id: string): boolean {
     const entry = parseStoredEntry(line);
     removeFromIndex(sql, entry);
     sql.run('delete from entries where sequence = ?', entry.sequence);
-    sql.run(UPDATE_TOTALS, -1, -entry.content.length);
     sql.run('delete from copied where type = ? and sequence = ?', entry.type, entry.sequence);
   }
   return rows.length > 0;
@@ -287,7 +265,7 @@ function restateErasedNotes(sql: Sqlite, erasure: SequencedMark): void {
     const sequence = sequences[index];
     if (was === undefined || sequence === undefined) continue;
     const { kind, version, client, at } = was;
-    // Early releases didn't record where a flag was cleared.
+    // A later note decides the flag, even if `flag_positions` has no row for it.
     if (selectNotes(sql, origin, [version]).some((note) => note.sequence > sequence)) continue;
     const restates = { sequence, at };
     applyMark(sql, { id, sequence, kind, origin, type, ids: [version], client, at, reason: '', restates });
@@ -302,7 +280,7 @@ function applyMark(sql: Sqlite, sequencedMark: SequencedMark): void {
   for (const id of ids) {
     // Another flag or answer may have arrived while the hub was erasing the note.
     if (restates !== undefined && hasMarkAfter(sql, origin, id, restates.sequence)) continue;
-    if (changesFlag(kind)) saveMarkPosition(sql, { ...sequencedMark, ...restates }, id);
+    if (changesFlag(kind)) saveMarkPosition(sql, origin, id, { ...sequencedMark, ...restates });
     if (replacesFlag(sequencedMark)) sql.run('delete from flags where origin = ? and id = ?', origin, id);
     if (flag !== undefined) sql.run('insert into flags values (?, ?, ?)', origin, id, JSON.stringify(flag));
     if (kind === 'redacted' || kind === 'hidden') removeEntry(sql, origin, id);
@@ -313,7 +291,6 @@ function applyMark(sql: Sqlite, sequencedMark: SequencedMark): void {
 
 /** Finishes removing the entries that a batch has redacted or hidden. Call this after storing the batch's notes. */
 function cleanUpAfterRemovals(sql: Sqlite, appliedMarks: readonly SequencedMark[]): void {
-  // A version that was hidden in this batch was deleted before its notes were stored.
   for (const { kind, origin, ids } of appliedMarks) if (kind === 'hidden') deleteVersionNotes(sql, origin, ids);
 
   const removals = appliedMarks.filter(({ kind }) => kind === 'redacted' || kind === 'hidden');
@@ -333,13 +310,14 @@ export const selectRetractions = (sql: Sqlite): readonly Retraction[] =>
  * Adds entries that were copied from somewhere other than the hub's stream. Skips retracted entries, because the source
  * of the copy may have missed a retraction.
  */
-function addUnlessRetracted(sql: Sqlite, entries: readonly StoredEntry[]): void {
+function addUnlessRetracted(sql: Sqlite, entries: readonly StoredEntry[], options: IndexOptions): void {
   const retractedKeys = new Set(
     selectRetractions(sql).flatMap(({ origin, ids }) => ids.map((id) => entryKey({ origin, id }))),
   );
   insertEntries(
     sql,
     entries.filter((entry) => !retractedKeys.has(entryKey(entry))),
+    options,
   );
 }
 
@@ -368,11 +346,10 @@ async function retryWhileReindexing<T>(runTransaction: () => Promise<T | typeof 
 export class EntryCache {
   private readonly database: Database;
 
-  /** @param options.storesTermCounts trades disk space and indexing time for a faster search in a new process */
   constructor(
     readonly file: string,
     onNotice?: (message: string) => void,
-    private readonly options = { storesTermCounts: true },
+    private readonly options: IndexOptions = { storesTermCounts: true },
   ) {
     this.database = new Database({
       file,
@@ -388,16 +365,14 @@ export class EntryCache {
    */
   read<T>(work: (sql: Sqlite) => T): Promise<T | undefined> {
     return retryWhileReindexing(() =>
-      this.database.read((sql) => (updateIndexUnlessReadOnly(sql) ? work(sql) : REINDEXING)),
+      this.database.read((sql) => (indexNextBatch(sql, this.options) ? REINDEXING : work(sql))),
     );
   }
 
   private write<T>(work: (sql: Sqlite) => T): Promise<T> {
-    return retryWhileReindexing(() => this.database.write((sql) => (updateIndex(sql) ? work(sql) : REINDEXING)));
-  }
-
-  private countTerms(sql: Sqlite, addedCount: number): void {
-    if (this.options.storesTermCounts) updateTermCounts(sql, addedCount);
+    return retryWhileReindexing(() =>
+      this.database.write((sql) => (indexNextBatch(sql, this.options) ? REINDEXING : work(sql))),
+    );
   }
 
   progress(): Promise<SyncProgress | undefined> {
@@ -416,7 +391,6 @@ export class EntryCache {
       if (isSeeded(selectSyncProgress(sql))) sql.exec(CLEAR_STATEMENTS);
       const progress = { ...(selectSyncProgress(sql) ?? createProgress({ since })), ...syncTime };
       saveProgress(sql, progress);
-      this.countTerms(sql, 0);
       return progress;
     });
   }
@@ -441,11 +415,7 @@ export class EntryCache {
       const progress = selectSyncProgress(sql) ?? createProgress({});
       const cachedSequence = progress.cursor?.sequence ?? 0;
       if (cachedSequence < afterSequence) return 'behind';
-      if (cachedSequence >= cursor.sequence) {
-        // An older version of ctx may have stored the batch first.
-        applyNoteBatch(sql, progress.epoch, { afterSequence, marks, cursor });
-        return 'taken';
-      }
+      if (cachedSequence >= cursor.sequence) return 'taken';
 
       const { shown: lastUnhideSequence = 0 } = progress;
       const newMarks = marks.filter(({ sequence }) => sequence > cachedSequence);
@@ -454,83 +424,44 @@ export class EntryCache {
         // Unhidden entries reappear at their original log positions, which are before the cursor, so start a full
         // resync.
         sql.exec(CLEAR_STATEMENTS);
-        const { since, adopted, archived, held } = progress;
-        saveProgress(sql, createProgress({ since, adopted, archived, held, shown: unhideMark.sequence }));
+        const { since, archived, held } = progress;
+        saveProgress(sql, createProgress({ since, archived, held, shown: unhideMark.sequence }));
         return 'behind';
       }
 
       insertEntries(
         sql,
         entries.filter(({ sequence }) => sequence > cachedSequence),
+        this.options,
       );
       // Skip old `hidden` marks: the full resync already omitted the entries that are still hidden.
       const appliedMarks = newMarks.filter(({ kind, sequence }) => kind !== 'hidden' || sequence > lastUnhideSequence);
       for (const appliedMark of appliedMarks) applyMark(sql, appliedMark);
-      applyNoteBatch(sql, progress.epoch, { afterSequence, marks, cursor });
+      for (const newMark of newMarks) applyToNotes(sql, newMark);
       cleanUpAfterRemovals(sql, appliedMarks);
 
-      this.countTerms(sql, entries.length);
       saveProgress(sql, { ...progress, cursor, at: new Date().toISOString() });
       return 'taken';
     });
   }
 
-  /** Returns how far the notes are complete. That is behind the cursor if an older version of ctx has advanced it. */
-  notesCursor(): Promise<Cursor | undefined> {
-    return this.read((sql) => selectNotesCursor(sql, selectSyncProgress(sql)?.epoch ?? ''));
-  }
-
-  /** Stores the notes of a range that the cache already has, unless the cache was cleared since `epoch`. */
-  backfillNotes(epoch: string, batch: MarkBatch): Promise<void> {
-    return this.write((sql) => {
-      if (selectSyncProgress(sql)?.epoch === epoch) applyNoteBatch(sql, epoch, batch);
-    });
-  }
-
   /**
-   * Backfills entries from before the cursor.
-   * @param completedProject a project whose entries have now all been fetched
+   * Replaces the notes and replies, and clears {@link SyncProgress.lacksNotes}.
+   * @param marks all marks up to the cursor of `expected`. They are ignored if the cache has moved on since.
    */
-  backfill(entries: readonly StoredEntry[], completedProject?: string): Promise<void> {
+  replaceNotes(expected: SyncProgress, marks: readonly SequencedMark[]): Promise<void> {
     return this.write((sql) => {
-      addUnlessRetracted(sql, entries);
       const progress = selectSyncProgress(sql);
-      if (completedProject === undefined || progress === undefined) return;
-      saveProgress(sql, { ...progress, lacks: progress.lacks?.filter((origin) => origin !== completedProject) });
+      if (progress?.lacksNotes !== true || progress.cursor?.sequence !== expected.cursor?.sequence) return;
+      sql.exec('delete from notes; delete from replies');
+      for (const mark of marks) applyToNotes(sql, mark);
+      saveProgress(sql, { ...progress, lacksNotes: undefined });
     });
   }
 
-  /**
-   * Imports a project's legacy mirror. The mirror contains all entries up to its cursor, except for the project's own
-   * entries.
-   * @param folder the mirror's folder name, recorded so that it's imported only once
-   */
-  async importLegacyMirror(folder: string, project: string, legacyData: LegacyCacheData): Promise<void> {
-    const { entries, flags, progress } = legacyData;
-    for (let offset = 0; offset < entries.length; offset += COPY_BATCH_SIZE) {
-      await this.backfill(entries.slice(offset, offset + COPY_BATCH_SIZE));
-    }
-    await this.write((sql) => {
-      const currentProgress = selectSyncProgress(sql);
-      const importedFolders = [...(currentProgress?.adopted ?? []), folder];
-      if (currentProgress?.cursor === undefined) {
-        saveProgress(
-          sql,
-          createProgress({ ...currentProgress, ...progress, lacks: [project], adopted: importedFolders }),
-        );
-        for (const [key, flag] of Object.entries(flags)) {
-          const [origin = '', id = ''] = key.split('/');
-          sql.run('insert or replace into flags values (?, ?, ?)', origin, id, JSON.stringify(flag));
-        }
-        return;
-      }
-
-      const isMirrorAhead = progress.cursor.sequence >= currentProgress.cursor.sequence;
-      const missingProjects = isMirrorAhead
-        ? currentProgress.lacks?.filter((origin) => origin === project)
-        : currentProgress.lacks;
-      saveProgress(sql, { ...currentProgress, lacks: missingProjects, adopted: importedFolders });
-    });
+  /** Backfills entries from before the cursor. */
+  backfill(entries: readonly StoredEntry[]): Promise<void> {
+    return this.write((sql) => addUnlessRetracted(sql, entries, this.options));
   }
 
   /**
@@ -600,7 +531,7 @@ export class EntryCache {
         // If an entry comes before the cursor but isn't in the cache, it must have been hidden or retracted.
         const cachedSequence = selectSyncProgress(sql)?.cursor?.sequence ?? 0;
         const entries = includedEntries.filter(({ sequence }) => sequence > cachedSequence);
-        addUnlessRetracted(sql, entries);
+        addUnlessRetracted(sql, entries, this.options);
 
         insertNotes(
           sql,
@@ -650,8 +581,8 @@ export class EntryCache {
       const progress = selectSyncProgress(sql);
       if (progress !== undefined && progress.epoch !== epoch) return;
       sql.exec(CLEAR_STATEMENTS);
-      const { since, adopted, shown, archived, held } = progress ?? {};
-      saveProgress(sql, createProgress({ since, adopted, shown, archived, held }));
+      const { since, shown, archived, held } = progress ?? {};
+      saveProgress(sql, createProgress({ since, shown, archived, held }));
     });
   }
 

@@ -245,7 +245,7 @@ export class EntryReader {
     if (versions === undefined) return [];
     const notes = this.loadThread(versions).list();
 
-    // Until the next sync, the cache may have a flag that only an older version of ctx has stored.
+    // Until its first sync, an upgraded cache may have a flag without its note. See `SyncProgress.lacksNotes`.
     const flag = this.getFlags()[entryKey(versions.at(-1) ?? name)];
     if (flag === undefined) return notes;
     const isFlagListed = notes.some(({ isOpen, client }) => isOpen && client === flag.client);

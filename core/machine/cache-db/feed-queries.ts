@@ -25,7 +25,7 @@ export interface FeedRange {
 
 /** Returns the sequence number of the last version up to a position that may have brought news, or 0. */
 export function selectLastArrival(sql: Sqlite, upToSequence: number): number {
-  const query = `select sequence ${fromIndex(sql, 'arrivals')} and sequence <= ? order by sequence desc limit 1`;
+  const query = `select sequence ${fromIndex('arrivals')} and sequence <= ? order by sequence desc limit 1`;
   return Number(sql.all(query, upToSequence)[0]?.['sequence'] ?? 0);
 }
 
@@ -34,7 +34,7 @@ export function* scanArrivals(sql: Sqlite, range: FeedRange): Generator<CachedEn
   const { afterSequence, upToSequence, types, origin, excludedOrigins = [], mention } = range;
   const index = mention === undefined ? 'arrivals' : 'mentioning';
   // An entry may replace one of another type.
-  const query = `select ${CACHED_ENTRY_COLUMNS} ${fromIndex(sql, index)} and sequence > ? and sequence < ?
+  const query = `select ${CACHED_ENTRY_COLUMNS} ${fromIndex(index)} and sequence > ? and sequence < ?
     and origin = coalesce(?, origin) and origin not in (select value from json_each(?))
     and (type in (select value from json_each(?)) or instr(line, '${REPLACES_MARKER}'))
     and (?6 is null or json_extract(line, '$.content') like ?6)
@@ -63,7 +63,7 @@ export const selectStoredSequences = (sql: Sqlite, sequences: readonly number[])
 
 /** Selects the newest versions of a project that have the status Proposed, newest first. */
 export function selectProposedSequences(sql: Sqlite, origin: string, limit: number): number[] {
-  const query = `select sequence ${fromIndex(sql, 'proposed')} and origin = ? and newest is null
+  const query = `select sequence ${fromIndex('proposed')} and origin = ? and newest is null
     order by sequence desc limit ?`;
   return sql.all(query, origin, limit).map((row) => Number(row['sequence']));
 }

@@ -14,37 +14,16 @@ import type { SequencedMark } from '../../model/sync/validate-incoming';
 import type { SqlRow, Sqlite } from '../database/sqlite';
 import { CachedVersions } from './version-source';
 
-/**
- * A flag without its reason, and where in the log it was set.
- */
-type PastFlag = Pick<Flag, 'kind' | 'client'> & { readonly sequence: number };
+/** Where in the log a version's flag was last set or cleared. */
+type MarkPosition = Pick<SequencedMark, 'type' | 'sequence'>;
 
-/** Where in the log a version's flag was last set or cleared. Earlier releases stored only the type and sequence. */
-interface MarkPosition extends Pick<SequencedMark, 'type' | 'sequence'>, Partial<Pick<SequencedMark, 'client' | 'at'>> {
-  /** The flag that this mark cleared. Earlier releases, which share the cache, find answers with it. */
-  readonly cleared?: PastFlag | undefined;
-}
-
-/**
- * Positions are stored in the `flags` table, under the version's ID plus this suffix, which no entry ID can contain. A
- * new table would need a migration, after which an earlier release on the same machine would refuse to open the cache.
- */
-const POSITION_SUFFIX = ' position';
-
-/** Records where in the log a version's flag was last set or cleared. Call this before changing the flag. */
-export function saveMarkPosition(
-  sql: Sqlite,
-  { kind, origin, type, sequence, client, at }: SequencedMark,
-  id: string,
-): void {
-  const cleared = kind === 'unflagged' ? selectLastFlag(sql, origin, id) : undefined;
-  const position = JSON.stringify({ type, sequence, client, at, cleared } satisfies MarkPosition);
-  sql.run('insert or replace into flags values (?, ?, ?)', origin, id + POSITION_SUFFIX, position);
+export function saveMarkPosition(sql: Sqlite, origin: string, id: string, { type, sequence }: MarkPosition): void {
+  sql.run('insert or replace into flag_positions values (?, ?, ?, ?)', origin, id, type, sequence);
 }
 
 function selectMarkPosition(sql: Sqlite, origin: string, id: string): MarkPosition | undefined {
-  const [row] = sql.all('select flag from flags where origin = ? and id = ?', origin, id + POSITION_SUFFIX);
-  return row && (JSON.parse(String(row['flag'])) as MarkPosition);
+  const [row] = sql.all('select type, sequence from flag_positions where origin = ? and id = ?', origin, id);
+  return row as MarkPosition | undefined;
 }
 
 /** Whether a version's flag was set or cleared after a position in the log. */
@@ -54,21 +33,11 @@ export const hasMarkAfter = (sql: Sqlite, origin: string, id: string, sequence: 
 /** Removes the text of the flag that was set at a position in the log, if its version still has that flag. */
 export function eraseFlagReason(sql: Sqlite, origin: string, sequence: number): void {
   sql.run(
-    `update flags set flag = json_set(flag, '$.reason', '') where origin = ?1 and id || ?2 in
-       (select id from flags where origin = ?1 and json_extract(flag, '$.sequence') = ?3)`,
+    `update flags set flag = json_set(flag, '$.reason', '')
+     where origin = ?1 and id in (select id from flag_positions where origin = ?1 and sequence = ?2)`,
     origin,
-    POSITION_SUFFIX,
     sequence,
   );
-}
-
-/** Selects the last flag that was set on one version, even if it has been cleared since. */
-function selectLastFlag(sql: Sqlite, origin: string, id: string): PastFlag | undefined {
-  const [row] = sql.all('select flag from flags where origin = ? and id = ?', origin, id);
-  const position = selectMarkPosition(sql, origin, id);
-  if (row === undefined || position === undefined) return position?.cleared;
-  const { kind, client } = JSON.parse(String(row['flag'])) as Flag;
-  return { kind, client, sequence: position.sequence };
 }
 
 /**
@@ -96,7 +65,7 @@ function selectMarks(sql: Sqlite, versions: readonly StoredEntry[], flags: Entry
     for (const id of ids) {
       const flag = flags[entryKey({ origin, id })];
       const position = selectMarkPosition(sql, origin, id);
-      // Flags that an earlier release stored, or that were copied from another cache, have no recorded position.
+      // A flag may have no recorded position, as when it was copied from another cache.
       const sequence = position?.type === type ? position.sequence : flag && sequencesById.get(id);
       if (sequence !== undefined) marks.push({ id, sequence, flag });
     }
@@ -111,15 +80,11 @@ export function createPrematurityTest({ lifecycles }: CachedVersions): (version:
 
 /** Whether any version has a flag, even one that a later version has answered. */
 export const hasFlags = (sql: Sqlite, origin: string | undefined): boolean =>
-  sql.all(
-    'select 1 from flags where instr(id, ?) = 0 and origin = coalesce(?, origin) limit 1',
-    POSITION_SUFFIX,
-    origin ?? null,
-  ).length > 0;
+  sql.all('select 1 from flags where origin = coalesce(?, origin) limit 1', origin ?? null).length > 0;
 
 /** Selects each entry's current flag, under the key of every version. */
 export function selectFlags(sql: Sqlite): EntryFlags {
-  const rows = sql.all('select origin, id, flag from flags where instr(id, ?) = 0', POSITION_SUFFIX);
+  const rows = sql.all('select origin, id, flag from flags');
   if (rows.length === 0) return {};
 
   const storedFlags = Object.fromEntries(rows.map((row) => [getRowKey(row), JSON.parse(String(row['flag'])) as Flag]));

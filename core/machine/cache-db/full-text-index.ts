@@ -1,8 +1,7 @@
 /**
  * Builds documents and queries for the full-text index, using space-separated terms from `core/reading/search`.
  *
- * An entry has two sets of terms. Its "basic" terms are those that every version of ctx indexes, so they must never
- * change: an older version recomputes them to erase the entry. Its "extra" terms, such as German stems, may change.
+ * Erasing an entry recomputes its terms, so any change to them needs a higher `CACHE_VERSION` in `schema.ts`.
  */
 
 import { ENTRY_TYPES, type EntryType, type StoredEntry } from '../../model/entry/entry';
@@ -34,13 +33,6 @@ function extractBasicTerms(text: string): string {
   return terms;
 }
 
-/** Returns the terms that every version of ctx indexes. */
-export function buildBasicIndexText({ type, origin, content }: StoredEntry): IndexText {
-  const [primaryText, bodyText] = splitSearchFields(content);
-  const labels = `${extractBasicTerms(origin)}${toTypeTerm(type)} ${toOriginTerm(origin)}`;
-  return [extractBasicTerms(primaryText), extractBasicTerms(bodyText), labels];
-}
-
 const joinTerms = (terms: readonly string[]): string => terms.map((term) => ` ${term}`).join('');
 
 const getExtraTokenTerms = memoizeByWord((token) => {
@@ -55,28 +47,26 @@ const getExtraGermanTerms = memoizeByWord((word) => {
   return joinTerms(terms);
 });
 
-/**
- * Returns the terms of words that appear only once character references such as `&auml;` are decoded. They can't be
- * basic terms, because older versions recompute those to erase an entry.
- */
+/** Returns the terms of words that appear only once character references such as `&auml;` are decoded. */
 function extractDecodedTerms(source: string, text: string): string {
   const writtenWords = new Set(splitWords(source));
   const decodedWords = splitWords(text).filter((word) => !writtenWords.has(word));
   return joinTerms(decodedWords.flatMap((word) => toBasicTerms(word)));
 }
 
-function extractExtraTerms(source: string): string {
+function extractTerms(source: string): string {
   const text = toSearchedText(source);
-  let terms = text === source ? '' : extractDecodedTerms(source, text);
+  let terms = extractBasicTerms(source);
+  if (text !== source) terms += extractDecodedTerms(source, text);
   for (const token of splitTokens(text)) if (!SIMPLE_WORD.test(token)) terms += getExtraTokenTerms(token);
   for (const line of findGermanLines(text)) for (const word of splitWords(line)) terms += getExtraGermanTerms(word);
   return terms;
 }
 
-/** Returns the terms to append to {@link buildBasicIndexText}. */
-export function buildExtraIndexText({ origin, content }: StoredEntry): IndexText {
+export function buildIndexText({ type, origin, content }: StoredEntry): IndexText {
   const [primaryText, bodyText] = splitSearchFields(content);
-  return [extractExtraTerms(primaryText), extractExtraTerms(bodyText), extractExtraTerms(origin)];
+  const labels = `${extractTerms(origin)} ${toTypeTerm(type)} ${toOriginTerm(origin)}`;
+  return [extractTerms(primaryText), extractTerms(bodyText), labels];
 }
 
 export const quoteTerm = (term: string): string => `"${term}"`;

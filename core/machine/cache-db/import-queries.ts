@@ -40,9 +40,9 @@ const isShort = ({ afterSequence, upToSequence }: ImportScope): boolean =>
   upToSequence - afterSequence <= MAX_UNINDEXED_RANGE;
 
 /** Builds the `from` and `where` clauses for the imported versions in a scope. Each test costs time for every entry. */
-function fromImports(sql: Sqlite, scope: ImportScope) {
+function fromImports(scope: ImportScope) {
   const { afterSequence, upToSequence, types, receivedSince } = scope;
-  const clauses = [isShort(scope) ? `from entries not indexed where ${IMPORT_CONDITION}` : fromIndex(sql, 'imports')];
+  const clauses = [isShort(scope) ? `from entries not indexed where ${IMPORT_CONDITION}` : fromIndex('imports')];
   const values: SqlValue[] = [];
   const addTest = (condition: string, ...testValues: readonly SqlValue[]): void => {
     clauses.push(condition);
@@ -75,7 +75,7 @@ const toImportedVersion = ({ sequence, written }: SqlRow): ImportedVersion => ({
  */
 function selectCounts(sql: Sqlite, scope: ImportScope): readonly SqlRow[] {
   const { afterSequence, upToSequence, types, receivedSince = '' } = scope;
-  const { clauses, values } = fromImports(sql, scope);
+  const { clauses, values } = fromImports(scope);
   if (isShort(scope) || updateStoredCounts(sql) === undefined)
     return sql.all(buildImportCountQuery(clauses), ...values);
   const isWhole = `first > ?1 and last <= ?2 and first_received >= ?3
@@ -95,7 +95,7 @@ function selectCounts(sql: Sqlite, scope: ImportScope): readonly SqlRow[] {
  * number.
  */
 function selectRevised(sql: Sqlite, scope: ImportScope): readonly SqlRow[] {
-  const { clauses, values } = fromImports(sql, scope);
+  const { clauses, values } = fromImports(scope);
   const query = `select key, version.origin, version.sequence last, 1 n, head.sequence, head.written,
       (select json_extract(line, '$.client') from entries where sequence = version.sequence) client, received_at
     from (select ${IMPORT_KEY} key, ${RECEIVED_TIME} received_at, sequence, origin, newest ${clauses} and newest is not null) version
@@ -150,7 +150,7 @@ export function selectImported(sql: Sqlite, imports: readonly Backlog[], order: 
     const last = first[limit - 1];
     // Imports are ordered by their best possible entry. If this one's can't make the list, no later import's can.
     if (last !== undefined && compare(getBound(backlog), last) > 0) break;
-    const { clauses, values } = fromImports(sql, backlog.scope);
+    const { clauses, values } = fromImports(backlog.scope);
     const query = `select sequence, written ${clauses} and newest is null and ${IMPORT_KEY} = ? order by ${columns} limit ?`;
     const versions = sql.all(query, ...values, getImportKey(backlog), limit).map(toImportedVersion);
     first = [...first, ...versions.filter(({ sequence }) => !revised.has(sequence))].sort(compare).slice(0, limit);

@@ -7,14 +7,11 @@
 import { changesFlag, type EntryType, type FlagChange, getPersonName } from '../../model/entry/entry';
 import type { VersionName } from '../../model/lifecycle/lifecycle';
 import type { StoredNote } from '../../model/lifecycle/note-thread';
-import type { Cursor } from '../../model/protocol/log-line';
 import { getNoteText } from '../../model/sync/entry-flags';
 import type { SequencedMark } from '../../model/sync/validate-incoming';
 import type { SqlRow, Sqlite } from '../database/sqlite';
 import { eraseFlagReason } from './flag-queries';
-import { deleteReplies, deleteVersionReplies, REPLY_TABLE } from './reply-table';
-import { NOTES_SCHEMA } from './schema';
-import { applyMarkBatch, hasTable, type MarkBatch, type MarkTable, selectSideCursor } from './side-cursor';
+import { deleteReplies, deleteVersionReplies, storeReply } from './reply-table';
 
 export interface CachedNote extends StoredNote {
   /** The ID of its line in the log. */
@@ -27,7 +24,6 @@ export interface CachedNote extends StoredNote {
 export const NOTES_ORIGIN = '';
 
 export function insertNotes(sql: Sqlite, notes: readonly CachedNote[]): void {
-  if (!hasTable(sql, 'notes')) sql.exec(NOTES_SCHEMA);
   for (const { sequence, id, origin, versionId, type, kind, client, at, text } of notes) {
     const values = [sequence, id, origin, versionId, type, kind, client, getPersonName(client), at, text];
     sql.run('insert or replace into notes values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)', ...values);
@@ -37,7 +33,6 @@ export function insertNotes(sql: Sqlite, notes: readonly CachedNote[]): void {
 /** Erases the text of notes, by the IDs of their lines, and its copies in the current flags. */
 export function eraseNotes(sql: Sqlite, ids: readonly string[]): void {
   deleteReplies(sql, ids);
-  if (!hasTable(sql, 'notes')) return;
   const condition = 'id in (select value from json_each(?))';
   for (const row of sql.all(`select origin, sequence from notes where ${condition}`, JSON.stringify(ids)))
     eraseFlagReason(sql, String(row['origin']), Number(row['sequence']));
@@ -47,7 +42,7 @@ export function eraseNotes(sql: Sqlite, ids: readonly string[]): void {
 export function deleteVersionNotes(sql: Sqlite, origin: string, versionIds: readonly string[]): void {
   deleteVersionReplies(sql, origin, versionIds);
   const statement = 'delete from notes where origin = ? and version_id in (select value from json_each(?))';
-  if (hasTable(sql, 'notes')) sql.run(statement, origin, JSON.stringify(versionIds));
+  sql.run(statement, origin, JSON.stringify(versionIds));
 }
 
 /**
@@ -57,37 +52,24 @@ function applyErasure(sql: Sqlite, { origin, type, at, notes = [], sequences = [
   for (const [index, { id, was }] of notes.entries()) {
     const sequence = sequences[index];
     if (sequence === undefined) continue;
-    // The hub no longer sends the note, but an older version of ctx may have stored it as the current flag.
+    // The current flag has a copy of the note's text, even if `notes` lacks the note.
     eraseFlagReason(sql, origin, sequence);
     if (was !== undefined) insertNotes(sql, [{ ...was, sequence, id, origin, versionId: was.version, type, text: '' }]);
   }
   const noteIds = notes.map(({ id }) => id);
+  deleteReplies(sql, noteIds);
   sql.run('insert into taken_back values (?, ?, ?)', NOTES_ORIGIN, at, JSON.stringify(noteIds));
 }
 
-function applyMark(sql: Sqlite, mark: SequencedMark): void {
+/** Stores a mark if it is a note, or erases the notes that it redacts. */
+export function applyToNotes(sql: Sqlite, mark: SequencedMark): void {
   const { sequence, id, kind, origin, type, ids, client, at, restates, notes, reply } = mark;
   const [versionId = ''] = ids;
   if (notes !== undefined) applyErasure(sql, mark);
   else if (kind === 'redacted') deleteVersionNotes(sql, origin, ids);
-  else if (changesFlag(kind) && restates === undefined && reply === undefined)
+  else if (reply !== undefined) storeReply(sql, mark, reply.to);
+  else if (changesFlag(kind) && restates === undefined)
     insertNotes(sql, [{ sequence, id, origin, versionId, type, kind, client, at, text: getNoteText(mark) }]);
-}
-
-const NOTE_TABLE: MarkTable = { name: 'notes', schema: NOTES_SCHEMA, applyMark };
-
-/** Stores a batch's flags, answers and replies. */
-export function applyNoteBatch(sql: Sqlite, epoch: string, batch: MarkBatch): void {
-  applyMarkBatch(sql, NOTE_TABLE, epoch, batch);
-  applyMarkBatch(sql, REPLY_TABLE, epoch, batch);
-}
-
-/** Returns how far the flags, answers and replies are all complete. */
-export function selectNotesCursor(sql: Sqlite, epoch: string): Cursor | undefined {
-  const notesCursor = selectSideCursor(sql, 'notes', epoch);
-  const repliesCursor = selectSideCursor(sql, 'replies', epoch);
-  if (notesCursor === undefined || repliesCursor === undefined) return undefined;
-  return notesCursor.sequence < repliesCursor.sequence ? notesCursor : repliesCursor;
 }
 
 const toCachedNote = (row: SqlRow): CachedNote => ({
@@ -104,23 +86,19 @@ const toCachedNote = (row: SqlRow): CachedNote => ({
 
 /** Selects the notes on some versions of a project, oldest first. */
 export function selectNotes(sql: Sqlite, origin: string, versionIds: readonly string[]): CachedNote[] {
-  if (!hasTable(sql, 'notes')) return [];
   const query = `select notes.* from json_each(?) cross join notes on origin = ? and version_id = value order by sequence`;
   return sql.all(query, JSON.stringify([...new Set(versionIds)]), origin).map(toCachedNote);
 }
 
-export const selectAllNotes = (sql: Sqlite): CachedNote[] =>
-  hasTable(sql, 'notes') ? sql.all('select * from notes').map(toCachedNote) : [];
+export const selectAllNotes = (sql: Sqlite): CachedNote[] => sql.all('select * from notes').map(toCachedNote);
 
 /** Finds a flag or an answer by its position in the log. */
 export function selectNote(sql: Sqlite, sequence: number): CachedNote | undefined {
-  const query = "select * from notes where sequence = ? and version_id != ''";
-  return hasTable(sql, 'notes') ? sql.all(query, sequence).map(toCachedNote)[0] : undefined;
+  return sql.all('select * from notes where sequence = ?', sequence).map(toCachedNote)[0];
 }
 
 /** Selects the versions that a person has flagged. */
 export function selectFlaggedBy(sql: Sqlite, client: string): VersionName[] {
-  if (!hasTable(sql, 'notes')) return [];
   return sql
     .all(
       "select distinct origin, version_id from notes where person = ? and kind != 'unflagged'",

@@ -9,7 +9,6 @@ import type { Sqlite, SqlValue } from '../database/sqlite';
 import { selectNotes } from './note-table';
 import { IN_LIST } from './reply-table';
 import { MENTIONING_CONDITION } from './schema';
-import { hasTable } from './side-cursor';
 import type { CachedVersions } from './version-source';
 
 /** Selects replies by their position in the log, or by their time. */
@@ -29,7 +28,7 @@ function toRangeValues({ afterSequence, readSequences, since }: ReplyRange): Sql
 }
 
 export function hasRepliesAfter(sql: Sqlite, sequence: number): boolean {
-  return hasTable(sql, 'replies') && sql.all('select 1 from replies where sequence > ? limit 1', sequence).length > 0;
+  return sql.all('select 1 from replies where sequence > ? limit 1', sequence).length > 0;
 }
 
 /** Use an instance for one transaction only, and only if the cache has replies. */

@@ -11,11 +11,10 @@ import { fromIndex } from './partial-indexes';
 export const MAX_UNINDEXED_RANGE = 100;
 
 /**
- * The tables of counts. They aren't created by a migration, so older versions of ctx can still use the file. The
- * triggers discard the counts when any version of ctx changes a counted entry. Inserting has no trigger, because that
- * would make SQLite flush the full-text index.
+ * The tables of counts. The triggers discard the counts when a counted entry changes. Inserting has no trigger, because
+ * that would make SQLite flush the full-text index.
  */
-const SCHEMA = `
+export const COUNT_STATEMENTS = `
   create table project_counts (origin text, versions integer);
   create table import_counts (key text, origin text, client text, received_at text, last integer, n integer,
     written text, first integer, first_received text, types text);
@@ -49,7 +48,7 @@ function selectCountedSequence(sql: Sqlite): number | undefined {
 function recount(sql: Sqlite): void {
   sql.exec(`delete from project_counts; delete from import_counts; delete from counts_state;
     insert into project_counts select origin, count(*) from entries indexed by by_origin group by origin;
-    insert into import_counts ${buildImportCountQuery(fromIndex(sql, 'imports'))};
+    insert into import_counts ${buildImportCountQuery(fromIndex('imports'))};
     insert into counts_state select (select coalesce(max(sequence), 0) from entries), entries from totals`);
 }
 
@@ -59,7 +58,6 @@ function recount(sql: Sqlite): void {
  */
 export function updateStoredCounts(sql: Sqlite): number | undefined {
   try {
-    if (sql.all("select 1 from sqlite_master where name = 'counts_state'").length === 0) sql.exec(SCHEMA);
     const sequence = selectCountedSequence(sql);
     if (sequence !== undefined) return sequence;
     recount(sql);

@@ -189,10 +189,7 @@ export class CachedVersions implements VersionSource {
 
   private loadDrafts(condition: string, origin: string): Versions[] {
     if (this.sql === undefined) return [];
-    return this.loadAll(
-      `where sequence in (select sequence ${fromIndex(this.sql, 'drafted')} and ${condition})`,
-      origin,
-    );
+    return this.loadAll(`where sequence in (select sequence ${fromIndex('drafted')} and ${condition})`, origin);
   }
 
   private selectChain(origin: string, newestId: string): CachedEntry[] {

@@ -3,7 +3,8 @@
  * and runs one short transaction under our own lock, so a killed process or a deleted or replaced file doesn't affect
  * other processes.
  *
- *     const notes = new Database({ file, resourceName: 'the notes', schema: ['create table notes (text)'] });
+ *     const schema = { version: 1, statements: 'create table notes (text)' };
+ *     const notes = new Database({ file, resourceName: 'the notes', schema });
  *     await notes.write((sql) => sql.run('insert into notes values (?)', 'hello'));
  *     await notes.read((sql) => sql.all('select text from notes'));
  */
@@ -17,14 +18,22 @@ import { rethrowFileError, getErrno, toFileError, withFileErrors } from '../file
 import { withLock } from '../files/file-lock';
 import { loadInstalledFile } from '../files/installed-files';
 import { createPrivateDir, nowMs, PRIVATE_FILE_MODE } from '../files/platform';
-import { type SqliteDriver, loadSqlite, openSqlite, type Sqlite } from './sqlite';
+import { isReadOnlyError, type SqliteDriver, loadSqlite, openSqlite, type Sqlite } from './sqlite';
+
+export interface Schema {
+  /** Stored in the file. A file with a higher version is refused. */
+  readonly version: number;
+  /** Creates the tables in a new file. */
+  readonly statements: string;
+  /** Converts a file with a lower version, in the transaction that first opens it. */
+  readonly upgrade?: (sql: Sqlite, version: number) => void;
+}
 
 export interface DatabaseOptions {
   readonly file: string;
   /** The database's name in messages, such as `the local cache`. */
   readonly resourceName: string;
-  /** The migrations, oldest first. New versions append to this list. */
-  readonly schema: readonly string[];
+  readonly schema: Schema;
   /** Called after a corrupt file was deleted and replaced with an empty one. */
   readonly onCorrupt?: (() => void) | undefined;
   readonly driver?: SqliteDriver | undefined;
@@ -127,7 +136,7 @@ export class Database {
           error instanceof HubError &&
           (error.code === 'cannot_create' || (!hasLock && getErrno(error.cause) !== undefined));
         if (!isReadOnlyDisk || fs.existsSync(`${file}-journal`)) throw error;
-        return this.withOpenFile(true, work);
+        return this.readWithoutLock(work, error);
       }
     });
   }
@@ -168,6 +177,21 @@ export class Database {
     return withLock(`${file}-lock`, options, () => Promise.resolve(work()));
   }
 
+  /** @param writeError why the file can't be changed */
+  private readWithoutLock<T>(work: (sql: Sqlite) => T, writeError: HubError): T {
+    return this.withOpenFile(true, (sql) => {
+      try {
+        if (this.readVersion(sql) === this.options.schema.version) return work(sql);
+      } catch (error) {
+        if (!isReadOnlyError(error)) throw error;
+      }
+      throw new HubError(writeError.code, `Cannot upgrade ${this.options.resourceName}. ${writeError.problem}`, {
+        cause: writeError,
+        advice: 'Run "ctx sync" once with permission to write to that file.',
+      });
+    });
+  }
+
   private runTransaction<T>(work: (sql: Sqlite) => T): T {
     try {
       return this.withOpenFile(false, (sql) => this.runInTransaction(sql, work));
@@ -206,15 +230,23 @@ export class Database {
     return result;
   }
 
-  private migrate(sql: Sqlite): void {
+  /** @returns 0 for a new file */
+  private readVersion(sql: Sqlite): number {
     const { schema, file } = this.options;
     const version = Number(sql.all('pragma user_version')[0]?.['user_version']);
-    if (version > schema.length) {
+    if (version > schema.version) {
       throw new HubError('config', `${file} was written by a newer version of ctx.`, { advice: 'Upgrade ctx.' });
     }
-    if (version === schema.length) return;
-    for (const statements of schema.slice(version)) sql.exec(statements);
-    sql.exec(`pragma user_version = ${schema.length}`);
+    return version;
+  }
+
+  private migrate(sql: Sqlite): void {
+    const { schema } = this.options;
+    const version = this.readVersion(sql);
+    if (version === schema.version) return;
+    if (version === 0) sql.exec(schema.statements);
+    else schema.upgrade?.(sql, version);
+    sql.exec(`pragma user_version = ${schema.version}`);
   }
 
   /** Deletes a corrupt file. No backup is kept, because later retractions couldn't erase text from a backup. */

@@ -1,7 +1,7 @@
 /**
  * Classifies an entry as current, proposed or obsolete from its own text: a decision's status, a field such as
  * `**Superseded by**: 12`, a marker in the title, or a notice below the title. All code that lists or ranks entries
- * uses this module. Two indexes store the result, so after changing it, increase `INDEX_VERSION` in index-writer.ts and
+ * uses this module. Two indexes store the result, so after changing it, increase `CACHE_VERSION` in schema.ts and
  * `FORMAT` in index-folder.ts.
  */
 

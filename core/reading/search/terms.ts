@@ -1,6 +1,6 @@
 /**
  * Turns tokens into search terms. A token is one or more words with the punctuation that belongs to technical names, as
- * in `C++`, `.NET`, `2.4.1` and `max_retries`. After changing these terms, increase `INDEX_VERSION` in index-writer.ts.
+ * in `C++`, `.NET`, `2.4.1` and `max_retries`. After changing these terms, increase `CACHE_VERSION` in schema.ts.
  */
 
 import { runRussianStemmer } from './snowball';

@@ -1059,19 +1059,15 @@ export const mutants = [
     edits: [['foldWord', 'stripAccents(', '(']],
   },
   {
-    name: "doesn't reindex the entries that an older version added to the cache",
-    tests: ['test/unit/core/machine/cache-db/index-writer.test.ts'],
-    edits: [['updateIndex', '!isOutdated && indexedCount >= totalCount', '!isOutdated']],
+    name: "an upgrade doesn't index the cache's entries",
+    tests: ['test/unit/core/machine/cache-db/rebuild-cache.test.ts'],
+    grep: 'is then like a new one',
+    edits: [['rebuildCache', 'select sequence from entries', 'select sequence from entries limit 0']],
   },
   {
     name: "the feed's stored counts miss a new import",
     tests: ['test/unit/core/machine/cache-db/partial-indexes.test.ts'],
     edits: [['selectCountedSequence', "=== state['added']", '!== null']],
-  },
-  {
-    name: 'the feed needs its indexes, even on a read-only disk',
-    tests: ['test/unit/core/machine/cache-db/partial-indexes.test.ts'],
-    edits: [['fromIndex', '.length > 0', '.length >= 0']],
   },
   {
     name: 'the status skips its sync although the hub has changed',
@@ -1081,7 +1077,7 @@ export const mutants = [
   {
     name: "a retraction leaves an entry's term counts in the cache",
     tests: ['test/unit/core/machine/cache-db/term-counts.test.ts'],
-    edits: [['TERM_COUNTS_SCHEMA', 'delete from term_counts where sequence = old.sequence;', '']],
+    edits: [['removeFromIndex', 'delete from term_counts where sequence = ?', 'select ?']],
   },
   {
     name: 'a command forgets the addresses that a hub advertises',
@@ -1208,10 +1204,10 @@ export const mutants = [
     edits: [['eraseFromExport', 'types.length === 0', 'true']],
   },
   {
-    name: 'cache: the legacy mirror keeps retracted text',
-    tests: ['test/security/retracted-copies.test.ts'],
-    grep: 'after sync',
-    edits: [['eraseFromLegacyMirror', 'affectedFiles.length > 0', 'false']],
+    name: 'cache: the files of version 0.1 keep their text',
+    tests: ['test/unit/core/client/cache/project-cache.test.ts'],
+    grep: 'version 0.1 stored',
+    edits: [['removeReceivedFiles', 'NAMES.has(name)', 'false']],
   },
   {
     name: "cache: other clones' ledgers keep retracted text",

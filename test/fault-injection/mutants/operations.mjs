@@ -2,10 +2,9 @@
 
 const MUTANTS = [
   {
-    name: 'notes: an older client on the same cache makes this one miss them',
-    tests: ['test/compat/notes-with-0.11.0.test.ts'],
-    grep: 'are all there',
-    edits: [['CacheWriter.fetchMissingNotes', 'endCursor === undefined', 'true']],
+    name: 'notes: an upgraded cache never gets those that it lacks',
+    tests: ['test/integration/cli/connection/missing-notes.test.ts'],
+    edits: [['fetchMissingNotes', 'replaceNotes(progress, marks)', 'replaceNotes(progress, [])']],
   },
   {
     name: 'notes: they outlive their entry',

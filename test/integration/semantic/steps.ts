@@ -30,7 +30,7 @@ export async function shareReadmeDecision(project: CliProject): Promise<void> {
 export async function readVectors({ dataDir }: HubProcess): Promise<readonly string[]> {
   const file = path.join(tempDir(), 'copy');
   fs.copyFileSync(path.join(dataDir, 'entries.vectors'), file);
-  const database = new Database({ file, resourceName: 'the copy', schema: ['create table vectors (vector)'] });
+  const database = new Database({ file, resourceName: 'the copy', schema: { version: 1, statements: '' } });
   const rows = await database.read((sql) => sql.all('select vector from vectors'));
   return (rows ?? []).map(({ vector }) => String(vector));
 }

@@ -13,7 +13,11 @@ describe('the cause of a failure', () => {
 
   function failWithFreeSpace(mebibytes: number): Promise<never> {
     mock.method(fs, 'statfsSync', () => ({ bavail: mebibytes, bsize: 1024 * 1024, files: 10, ffree: 5 }));
-    const database = new Database({ file: path.join(tempDir(), 'notes.db'), resourceName: 'the notes', schema: [] });
+    const database = new Database({
+      file: path.join(tempDir(), 'notes.db'),
+      resourceName: 'the notes',
+      schema: { version: 1, statements: '' },
+    });
     return database.write(() => {
       throw Object.assign(new Error('disk I/O error'), { name: 'SQLite3Error' });
     });

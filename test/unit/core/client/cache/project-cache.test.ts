@@ -1,4 +1,4 @@
-/** Tests the local cache: sharing between a machine's projects, search, and migration from version 0.1 folders. */
+/** Tests the local cache: sharing between a machine's projects, and search. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -8,8 +8,7 @@ import { Catalog } from '../../../../../core/client/catalog/catalog';
 import { projectPaths, type ProjectPaths } from '../../../../../core/client/project/project-directory';
 import { writeConnection } from '../../../../../core/client/state/connection-file';
 import { ensureHubFolder } from '../../../../../core/client/state/hub-folder';
-import { sha256Hex } from '../../../../../core/machine/files/sha256';
-import { ENTRY_TYPES, type StoredEntry } from '../../../../../core/model/entry/entry';
+import type { StoredEntry } from '../../../../../core/model/entry/entry';
 import { parseAllWordsQuery, parseQuery, searchInMemory } from '../../../../../core/reading/search/search';
 import type { EntryQuery } from '../../../../../core/reading/view/entry-query';
 import { TEST_KEY } from '../../../../support/certificates';
@@ -129,44 +128,14 @@ describe('local cache', () => {
       assert.deepEqual(await found(shop, query, { limit: 10 }, parseAllWordsQuery), ['e-1'], query);
   });
 
-  it('migrates version 0.1 folders offline, merging the entries from each project', async () => {
-    const write = async (name: string, entries: readonly StoredEntry[], isChanged = false): Promise<ProjectPaths> => {
-      const paths = await project(name);
-      const { dir, mirrorState } = ensureHubFolder(paths, env);
-      const text = (some: readonly StoredEntry[]): string =>
-        some.map((stored) => `${JSON.stringify(stored)}\n`).join('');
-      const [first, ...rest] = entries;
-      const files = { 'archive/decisions-0000000001.jsonl': first ? [first] : [], 'decisions.jsonl': rest };
-      fs.mkdirSync(path.join(dir, 'archive'), { recursive: true });
-      const records = Object.entries(files).map(([file, some]) => {
-        fs.writeFileSync(path.join(dir, file), isChanged ? text(some).replace('Retry', 'Planted') : text(some));
-        return { bytes: Buffer.byteLength(text(some)), sha256: sha256Hex(text(some)) };
-      });
-      const cursor = { sequence: 4, digest: DIGEST };
-      const state = { format: 1, hub_id: HUB.hub_id, cursor, types: ENTRY_TYPES, project: name };
-      const flags = { 'ci/e-4': { kind: 'outdated', client: 'bo@desk', reason: '' } };
-      const archive = { 'decisions-0000000001.jsonl': records[0] };
-      await mirrorState.replace([{ ...state, flags, archive, files: { decision: records[1] } }]);
-      return paths;
-    };
-    const [a, b, c, d] = ['shop', 'billing', 'ci', 'ci'].map((origin, at) => entry(at + 1, origin, 'Retry')) as [
-      StoredEntry,
-      StoredEntry,
-      StoredEntry,
-      StoredEntry,
-    ];
-    const changed = await write('changed', [a, b, c, d], true);
-    assert.deepEqual(await found(changed, 'retry planted'), [], 'the hub has to send it');
-    const shop = await write('shop', [b, c, d]);
-    const billing = await write('billing', [a, c, d]);
-    keepOwn(shop, a);
-    keepOwn(billing, b);
-    assert.deepEqual(await found(shop, 'retry'), ['e-2', 'e-3', 'e-4']);
-    assert.deepEqual((await found(billing, 'retry')).sort(), ['e-1', 'e-3', 'e-4']);
-    assert.equal((await readCursor(shop, env))?.sequence, 4);
-    const left = fs
-      .readdirSync(ensureHubFolder(shop, env).dir)
-      .filter((name) => /^(?:archive|decisions|mirror)/.test(name));
-    assert.deepEqual(left, []);
+  it("deletes the entries that version 0.1 stored in a project's folder, and nothing else", async () => {
+    const shop = await project('shop');
+    const { dir } = ensureHubFolder(shop, env);
+    const ownFiles = fs.readdirSync(dir);
+    fs.mkdirSync(path.join(dir, 'archive'));
+    for (const name of ['archive/decisions-0000000001.jsonl', 'decisions.jsonl', 'tasks.md', 'mirror.jsonl'])
+      fs.writeFileSync(path.join(dir, name), `${JSON.stringify(entry(1, 'ci', 'Retry'))}\n`);
+    assert.equal(await readCursor(shop, env), undefined);
+    assert.deepEqual(fs.readdirSync(dir), ownFiles);
   });
 });

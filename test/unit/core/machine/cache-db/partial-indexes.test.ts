@@ -91,12 +91,7 @@ describe("the cache's partial indexes", () => {
 
   it('tell imports from news as `isBacklog` does', () => cache.read(assertAnswers));
 
-  it('may be missing on a read-only disk', async () => {
-    await cache.read((sql) =>
-      sql.exec(
-        'drop index arrivals; drop index mentioning; drop index imports; drop index drafted; drop index proposed',
-      ),
-    );
+  it('give the same answers on a read-only disk', () => {
     const sql = openSqlite(cache.file, true);
     try {
       assertAnswers(sql);
@@ -155,7 +150,7 @@ describe("the cache's partial indexes", () => {
     assert.doesNotMatch(plans.join('\n'), /SCAN entries|rowid<|GROUP BY/);
   });
 
-  it('keep their definitions, on which the versions of ctx that share a file rely', async () => {
+  it("keep their definitions, because an upgrade doesn't create them again", async () => {
     const query =
       "select name, sql from sqlite_master where name in ('arrivals', 'mentioning', 'imports', 'drafted', 'proposed')";
     const rows = (await cache.read((sql) => sql.all(query))) ?? [];

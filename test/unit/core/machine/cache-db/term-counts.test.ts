@@ -63,12 +63,9 @@ describe("the cache's term counts", () => {
     assert.deepEqual([...(await readCounts())], [[2, [1]]]);
   });
 
-  it('catch up in steps with entries that were stored without them', async () => {
+  it("are left out of a cache that doesn't want them", async () => {
     await receive(new EntryCache(cache.file, undefined, { storesTermCounts: false }), MANY);
-    for (const size of [0, 50, MANY.length]) {
-      assert.equal((await readCounts()).size, size);
-      await cache.beginSync(undefined, true);
-    }
+    assert.equal((await readCounts()).size, 0);
   });
 
   it('start over when the cache is cleared', async () => {

@@ -17,7 +17,10 @@ import { removeTempDirs, tempDir, until } from '../../../../support/processes';
 import { scaled } from '../../../../support/scale';
 
 const BUILDS = ['node', 'wasm'] as const;
-const SCHEMA = ['create table notes (id integer primary key, text); create table sums (total)'] as const;
+const SCHEMA = {
+  version: 1,
+  statements: 'create table notes (id integer primary key, text); create table sums (total)',
+};
 
 const notesIn = (file: string, build?: SqliteDriver, onCorrupt?: () => void): Database =>
   new Database({ file, resourceName: 'the notes', schema: SCHEMA, driver: build, onCorrupt });
@@ -143,7 +146,7 @@ if (asked === 'add') {
       const later = new Database({
         file: at,
         resourceName: 'the notes',
-        schema: [...SCHEMA, 'alter table notes add by'],
+        schema: { version: 2, statements: '', upgrade: (sql) => sql.exec('alter table notes add by') },
       });
       await later.write((sql) => sql.run("update notes set by = 'ada'"));
       await assert.rejects(totals(notesIn(at)), (error) => error instanceof HubError && error.code === 'config');
