@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { getAt } from '../../core/base/get-at';
 import { GUIDE_SEARCH_PATH, type GuideSearchResponse } from '../../core/model/protocol/guide-search';
 import { TAKEOVER_AFTER_MS } from '../../hub/mirror/sharing/silent-nodes';
 import { RemoteClock } from './clocks';
@@ -13,9 +14,12 @@ import { type HubProcess, registerClient, startHub } from './hub-process';
 import { PostgresServer } from './postgres-server';
 import { tempDir, until, userEnv } from './processes';
 import { succeeded } from './projects';
+import { Recording } from './recording';
+import { takeReleasedPorts } from './released';
 import { runCommand } from './run-command';
 
 export const ENGINES = ['Raft', 'PostgreSQL'] as const;
+type Engine = (typeof ENGINES)[number];
 export const GUIDE_QUERY = { query: 'quarantine', limit: 50 };
 const WAIT_MS = 90_000;
 
@@ -37,7 +41,7 @@ export class MirrorNode {
     private readonly launch: (node: MirrorNode, program: string | undefined) => Promise<HubProcess>,
   ) {}
 
-  /** @param program a released version */
+  /** @param program another build's `ctx.js` */
   async restart(program?: string): Promise<void> {
     await this.stop();
     this.program = program;
@@ -88,6 +92,7 @@ interface StartOptions {
 
 export class MirrorNodes {
   token = '';
+  private releasePorts: (() => void) | undefined;
 
   private constructor(
     readonly all: readonly [MirrorNode, MirrorNode, MirrorNode],
@@ -96,13 +101,44 @@ export class MirrorNodes {
     private readonly server: PostgresServer | undefined,
   ) {}
 
-  static async start(
-    engine: (typeof ENGINES)[number],
-    { program, args = [], env: sharedEnv }: StartOptions = {},
+  static async start(engine: Engine, options: StartOptions = {}): Promise<MirrorNodes> {
+    const nodes = await MirrorNodes.create(engine, tempDir('ctx-nodes'), await freePorts(3), options);
+    // The first hub on a database creates the secrets that the others read.
+    if (nodes.server !== undefined) await nodes.all[0].restart(options.program);
+    await Promise.all(nodes.all.filter(({ isRunning }) => !isRunning).map((node) => node.restart(options.program)));
+    await nodes.waitUntilHealthy();
+    nodes.token = (await registerClient(nodes.all[0].hub, 'reader')).token;
+    return nodes;
+  }
+
+  /** Starts the nodes of a recording, which has an archive for each engine. */
+  static async upgrade(engine: Engine, name: string): Promise<{ nodes: MirrorNodes; recording: Recording }> {
+    const recording = await Recording.unpack<{ token: string }>(`${name}-${engine === 'Raft' ? 'raft' : 'postgres'}`);
+    // A Raft log has the nodes' addresses, so they keep their ports. The port below those is their lock.
+    const { ports } = recording.manifest;
+    const releasePorts = await takeReleasedPorts(getAt(ports, 0) - 1);
+    const nodes = await MirrorNodes.create(engine, recording.folder, ports, {});
+    nodes.releasePorts = releasePorts;
+    nodes.token = recording.values.token;
+    try {
+      for (const { dataDir } of nodes.all) recording.redirectRemote(path.dirname(dataDir));
+      await nodes.server?.load(recording.path('postgres.sql'));
+      await Promise.all(nodes.all.map((node) => node.restart()));
+      await nodes.waitUntilHealthy();
+    } catch (error) {
+      await nodes.close();
+      throw error;
+    }
+    return { nodes, recording };
+  }
+
+  private static async create(
+    engine: Engine,
+    folder: string,
+    ports: readonly number[],
+    { args = [], env: sharedEnv }: StartOptions,
   ): Promise<MirrorNodes> {
-    const folder = tempDir('ctx-nodes');
     const secretFile = secretFileIn(folder);
-    const ports = await freePorts(3);
     const peers = ports.map((port) => `127.0.0.1:${port}`);
     const server = engine === 'PostgreSQL' ? await PostgresServer.start() : undefined;
     const urlFile = path.join(folder, 'database.url');
@@ -110,26 +146,20 @@ export class MirrorNodes {
     const engineArgs = server === undefined ? [] : ['--engine-url-file', urlFile, '--secrets', folder];
     const createNode = (index: number): MirrorNode => {
       const port = ports[index] ?? 0;
-      fs.mkdirSync(path.join(folder, String(index)));
-      return new MirrorNode(path.join(folder, String(index), 'data'), ({ dataDir, clock }, released) => {
+      fs.mkdirSync(path.join(folder, String(index)), { recursive: true });
+      return new MirrorNode(path.join(folder, String(index), 'data'), ({ dataDir, clock }, program) => {
         const env = { ...sharedEnv, ...clock.env };
-        if (server === undefined) return startNode({ dataDir, port, secretFile, peers, args, env, program: released });
+        if (server === undefined) return startNode({ dataDir, port, secretFile, peers, args, env, program });
         const own = ['--port', String(port), '--advertise', `127.0.0.1:${port}`, '--engine', 'postgres'];
         return startHub({
           dataDir,
           args: [...own, ...engineArgs, ...args],
           env,
-          ...(released && { program: released }),
+          ...(program && { program }),
         });
       });
     };
-    const nodes = new MirrorNodes([createNode(0), createNode(1), createNode(2)], engineArgs, server);
-    // The first hub on a database creates the secrets that the others read.
-    if (server !== undefined) await nodes.all[0].restart(program);
-    await Promise.all(nodes.all.filter(({ isRunning }) => !isRunning).map((node) => node.restart(program)));
-    await nodes.waitUntilHealthy();
-    nodes.token = (await registerClient(nodes.all[0].hub, 'reader')).token;
-    return nodes;
+    return new MirrorNodes([createNode(0), createNode(1), createNode(2)], engineArgs, server);
   }
 
   get running(): readonly MirrorNode[] {
@@ -137,9 +167,7 @@ export class MirrorNodes {
   }
 
   async waitUntilHealthy(): Promise<void> {
-    // Hubs on PostgreSQL report it if their versions differ.
-    const pattern = /"state":"healthy"|"problems":\["The hubs on this database have different versions[^"]*"\]/;
-    for (const node of this.running) await node.waitFor(pattern, 'status', '--json');
+    for (const node of this.running) await node.waitFor(/"state":"healthy"/, 'status', '--json');
   }
 
   async listGuides({ hub }: MirrorNode): Promise<string> {
@@ -189,5 +217,6 @@ export class MirrorNodes {
   async close(): Promise<void> {
     await Promise.all(this.all.map((node) => node.kill()));
     await this.stopDatabase();
+    this.releasePorts?.();
   }
 }

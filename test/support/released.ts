@@ -122,16 +122,17 @@ export function unpackReleased(commit: Release = '21d5981'): Released {
 
 /**
  * Waits until no other process on this machine is using the ports that the released data needs, and reserves them.
+ * @param turnPort the lock of these ports
  * @returns a function that frees the ports
  */
-export async function takeReleasedPorts(): Promise<() => void> {
+export async function takeReleasedPorts(turnPort = TURN_PORT): Promise<() => void> {
   const listen = (): Promise<net.Server | false> =>
     new Promise((resolve) => {
       const server = net.createServer();
       server.once('error', () => {
         resolve(false);
       });
-      server.listen(TURN_PORT, '127.0.0.1', () => {
+      server.listen(turnPort, '127.0.0.1', () => {
         resolve(server);
       });
     });

@@ -14,10 +14,8 @@ export interface Upstream extends CliProject {
   readonly git: (...args: readonly string[]) => string;
 }
 
-export function newUpstream(name: string, firstFiles: Files = {}): Upstream {
-  const project = projectAt(path.join(tempDir('ctx-upstream'), name));
-  fs.mkdirSync(project.dir);
-  git(project, 'init', '-q');
+export function openUpstream(dir: string): Upstream {
+  const project = projectAt(dir);
   const merge = (files: Files): void => {
     for (const [file, content] of Object.entries(files)) {
       const target = path.join(project.dir, file);
@@ -30,9 +28,16 @@ export function newUpstream(name: string, firstFiles: Files = {}): Upstream {
     git(project, 'add', '-A');
     git(project, 'commit', '-q', '--allow-empty', '-m', 'work');
   };
-  // The folder makes the first commit differ from that of any other repository.
-  merge({ 'README.md': project.dir, ...firstFiles });
   return { ...project, merge, git: (...args) => git(project, ...args) };
+}
+
+export function newUpstream(name: string, firstFiles: Files = {}): Upstream {
+  const upstream = openUpstream(path.join(tempDir('ctx-upstream'), name));
+  fs.mkdirSync(upstream.dir);
+  upstream.git('init', '-q');
+  // The folder makes the first commit differ from that of any other repository.
+  upstream.merge({ 'README.md': upstream.dir, ...firstFiles });
+  return upstream;
 }
 
 /** A record whose default decision repeats its title, so that a mirror doesn't take it for another record renamed. */
