@@ -9,6 +9,7 @@ import { readImages } from '../support/images';
 import { removeTempDirs } from '../support/processes';
 import { Recording } from '../support/recording';
 import { formatGuide, listServedGuides } from '../support/served-guides';
+import { formatAdr } from '../support/upstream';
 import { visitPage } from '../support/web-ui-client';
 
 const LINE = 'Start the storefront before the workers.';
@@ -56,7 +57,11 @@ describe('recorded mirrors with guides', () => {
     assert.match(report, /reads 1 more page of these mirrors, and the pages of 1 more repository.*--org \S+ --guides/);
 
     // Neither other options nor a later repository count as consent.
-    acme.create('late', { 'docs/a.md': formatGuide('Apples'), 'alerts/c.md': formatGuide('Apples') });
+    acme.create('late', {
+      'docs/a.md': formatGuide('Apples'),
+      'alerts/c.md': formatGuide('Apples'),
+      'docs/adr/0001-late.md': formatAdr('Late'),
+    });
     await mirror(recording.getRemoteUrl('shop'), '--yes');
     await mirror('--org', acme.url, '--yes');
     assert.equal(await listServed(), `late/docs/a ${agreed}`);

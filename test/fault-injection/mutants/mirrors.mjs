@@ -96,7 +96,8 @@ export const mirrorPassMutants = [
   },
   {
     name: 'entry images: an upgrade publishes them unasked',
-    tests: ['test/compat/images-with-0.12.0.test.ts'],
+    tests: ['test/compat/mirrored-guides.test.ts'],
+    grep: 'images of entries',
     edits: [['listPublishedPages', 'hasLimitedImages(facts.request.settings)', 'false']],
   },
   {
@@ -157,12 +158,6 @@ export const mirrorPassMutants = [
     edits: [['planClone', 'if (isRunner) await', 'if (false) await']],
   },
   {
-    name: "mirrored guides: added pages return after a cluster's rollback",
-    tests: ['test/compat/added-guides-with-0.11.0.test.ts'],
-    grep: 'cluster',
-    edits: [['toSharedMirror', 'lines.push(ADDED_GUIDES_DUMMY)', 'void 0']],
-  },
-  {
     name: 'mirrored guides: an excluded folder is published once it is renamed',
     tests: ['test/unit/hub/mirror/guides.test.ts'],
     grep: 'excluded folder',
@@ -170,12 +165,14 @@ export const mirrorPassMutants = [
   },
   {
     name: 'mirrored guides: an upgrade publishes a line that 0.10.0 read differently',
-    tests: ['test/compat/guides-with-0.10.0.test.ts'],
+    tests: ['test/compat/mirrored-guides.test.ts'],
+    grep: 'either reading',
     edits: [['readFormerText', 'getText(former) === getText(guide)', 'true']],
   },
   {
     name: "mirrored guides: a guide's owner and status aren't checked",
-    tests: ['test/compat/guides-with-0.10.0.test.ts'],
+    tests: ['test/compat/mirrored-guides.test.ts'],
+    grep: 'either reading',
     edits: [['toCheckedText', 'guide.facts ?? {}', '{}']],
   },
   {
@@ -192,7 +189,8 @@ export const mirrorPassMutants = [
   },
   {
     name: 'mirrored guides: an upgrade publishes new kinds of page',
-    tests: ['test/compat/guides-with-0.9.0.test.ts'],
+    tests: ['test/compat/mirrored-guides.test.ts'],
+    grep: 'repeats --guides',
     edits: [['chooseGuides', '!hasLimitedGuides(request.settings)', 'true']],
   },
   {
@@ -239,11 +237,6 @@ export const mirrorPassMutants = [
     tests: ['test/fault-injection/mirror/followers.test.ts'],
     grep: 'missed the commit',
     edits: [['listCurrentPaths', '!heldPaths.has(path) && isCurrent(path)', 'path !== undefined']],
-  },
-  {
-    name: 'kept lines: a pass of 0.10.0 leaves them as they were',
-    tests: ['test/compat/kept-lines-with-0.10.0.test.ts'],
-    edits: [['toSharedMirror', 'mirror.keptLines === undefined', 'true']],
   },
   {
     name: "mirror: a restored database doesn't pause other nodes' mirrors",

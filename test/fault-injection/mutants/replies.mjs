@@ -33,8 +33,8 @@ const MUTANTS = [
   },
   {
     name: 'an upgrade keeps the replies of an entry that 0.12.0 has retracted',
-    tests: ['test/compat/replies-with-0.12.0.test.ts'],
-    grep: 'next to released clients',
+    tests: ['test/compat/notes-and-replies.test.ts'],
+    grep: 'retracted or hidden without them',
     edits: [['LeftoverReplies.erase', 'versions.length === 0', 'true']],
   },
 ];

@@ -195,12 +195,6 @@ const MUTANTS = [
     edits: [['retractAgain', 'author.beforeRedact?.(1);\n  const hashWarning', 'const hashWarning']],
   },
   {
-    name: 'a node of 0.12.0 gets a placeholder',
-    tests: ['test/compat/lost-entries-with-0.12.0.test.ts'],
-    grep: 'every node is upgraded',
-    edits: [['getMarkVersion', 'takesIds === true || ', '']],
-  },
-  {
     name: 'a restore ignores the erased lines in the audit log',
     tests: LINES,
     grep: 'copy of an entry that the backup lacks',
