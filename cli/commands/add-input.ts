@@ -3,13 +3,13 @@
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { Option } from 'commander';
-import { detectBomEncoding } from '../../core/base/decode';
+import { requireText } from '../../core/base/decode';
 import { HubError, getErrorMessage } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { shellQuote } from '../../core/base/shell-quote';
 import type { NewEntry } from '../../core/client/operations/change';
 import type { ParsedDocument } from '../../core/documents/authoring/entry-document';
-import { toFileError } from '../../core/machine/files/file-errors';
+import { rethrowFileError } from '../../core/machine/files/file-errors';
 import type { InputFlags } from '../../core/machine/terminal/prompts';
 import type { EntryInput } from '../../core/model/context-files/model';
 import type { EntryType } from '../../core/model/entry/entry';
@@ -102,14 +102,7 @@ export async function readFileOrStdin(source: string, io: ProgramIo): Promise<st
     return io.readStdin();
   }
   const file = path.resolve(io.cwd, source);
-  try {
-    const bytes = await fsp.readFile(file);
-    return new TextDecoder(detectBomEncoding(bytes), { fatal: true }).decode(bytes);
-  } catch (error) {
-    if (error instanceof TypeError)
-      throw new HubError('bad_data', `${file} is not UTF-8 text.`, { cause: error, advice: 'Save it as UTF-8.' });
-    throw toFileError(error, 'read', file);
-  }
+  return requireText(await fsp.readFile(file).catch(rethrowFileError('read', file)), file);
 }
 
 function parseJson(text: string, source: string): object {

@@ -5,6 +5,7 @@
 
 import fsp from 'node:fs/promises';
 import path from 'node:path';
+import { decodeLeniently } from '../../core/base/decode';
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import type { Catalog } from '../../core/client/catalog/catalog';
@@ -16,12 +17,7 @@ import { findChangeDecisions, findObsoleteCitations } from '../../core/client/re
 import { checkLog, checkLogChange } from '../../core/client/review/check-log';
 import { reviewDiff, reviewProject, addFlagFindings, findUnmergedFindings } from '../../core/client/review/review';
 import { addUnmergedWork } from '../../core/client/review/unmerged-work';
-import {
-  decodeSpreadsheet,
-  parseSpreadsheet,
-  type SheetLayout,
-  type SheetRecord,
-} from '../../core/machine/command-line/spreadsheet';
+import { parseSpreadsheet, type SheetLayout, type SheetRecord } from '../../core/machine/command-line/spreadsheet';
 import { rethrowFileError } from '../../core/machine/files/file-errors';
 import { buildDiffArgs } from '../../core/machine/git/diff';
 import { isEntryId } from '../../core/model/entry/entry';
@@ -328,7 +324,7 @@ async function readAnswersFile(source: string, io: ProgramIo): Promise<readonly 
   const [sourceLabel, text] =
     source === '-'
       ? ['Standard input', await readFileOrStdin(source, io)]
-      : [source, decodeSpreadsheet(await fsp.readFile(file).catch(rethrowFileError('read', file)))];
+      : [source, decodeLeniently(await fsp.readFile(file).catch(rethrowFileError('read', file)))];
   const rows = parseSpreadsheet(text, sourceLabel, ANSWERS_LAYOUT);
   const incompleteRow = rows.find(({ key, values }) => key === '' || values.length === 0);
   if (incompleteRow === undefined) return rows;

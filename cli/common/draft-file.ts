@@ -6,7 +6,7 @@
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { detectBomEncoding, normalizeNewlines } from '../../core/base/decode';
+import { requireText, normalizeNewlines } from '../../core/base/decode';
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { withFileErrors } from '../../core/machine/files/file-errors';
@@ -34,11 +34,7 @@ export const writeDraftFile = (name: string, text: string): string =>
 /** @throws HubError `bad_data` if the editor saved it in a legacy encoding */
 function readDraftFile(file: string): string {
   const bytes = withFileErrors('read', file, () => fs.readFileSync(file));
-  try {
-    return normalizeNewlines(new TextDecoder(detectBomEncoding(bytes), { fatal: true }).decode(bytes));
-  } catch (cause) {
-    throw new HubError('bad_data', 'The file is not UTF-8 text. Save it as UTF-8.', { cause });
-  }
+  return normalizeNewlines(requireText(bytes));
 }
 
 interface EditorSession<T> {

@@ -1,22 +1,51 @@
-/** Decodes rule files and ctx's other text files. See `source-text.ts` for the files being checked. */
+/**
+ * Decodes text as UTF-8, or as the UTF-16 that its byte order mark declares, which Windows PowerShell writes. Nothing is
+ * guessed, because a wrong guess would be published. See `core/rules/base/source-text.ts` for the files being checked.
+ */
+
+import { HubError } from './errors';
 
 /** The number of bytes at the start of a file to search for a NUL byte. Git detects binary files the same way. */
 export const BINARY_PROBE_BYTES = 8000;
 
-export function detectBomEncoding(bytes: Uint8Array): string {
+export function detectBomEncoding(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
   if (bytes[0] === 0xff && bytes[1] === 0xfe) return 'utf-16le';
   return bytes[0] === 0xfe && bytes[1] === 0xff ? 'utf-16be' : 'utf-8';
 }
 
+const createEncodingError = (subject: string): HubError =>
+  new HubError('bad_data', `${subject} is not UTF-8 text.`, { advice: 'Save it as UTF-8.' });
+
+/**
+ * Decodes text that may be shared or written back.
+ * @throws HubError `bad_data` if any byte is invalid
+ */
+export function decodeStrictly(bytes: Uint8Array, subject = 'The file'): string {
+  try {
+    return new TextDecoder(detectBomEncoding(bytes), { fatal: true }).decode(bytes);
+  } catch {
+    throw createEncodingError(subject);
+  }
+}
+
+/** Decodes text that is only searched, compared or shown. Invalid bytes become U+FFFD. */
+export const decodeLeniently = (bytes: Uint8Array): string => new TextDecoder(detectBomEncoding(bytes)).decode(bytes);
+
 const isBinaryContent = (bytes: Uint8Array): boolean =>
   detectBomEncoding(bytes) === 'utf-8' && bytes.subarray(0, BINARY_PROBE_BYTES).includes(0);
 
+/** Like {@link decodeLeniently}, but returns undefined for binary data. */
+export const decodeTextFile = (bytes: Uint8Array): string | undefined =>
+  isBinaryContent(bytes) ? undefined : decodeLeniently(bytes);
+
 /**
- * Decodes UTF-8, or UTF-16 with a byte order mark (the format that Windows PowerShell writes). Returns undefined for
- * binary data.
+ * Like {@link decodeStrictly}, but also rejects binary data. That includes UTF-16 without a byte order mark, whose bytes
+ * can be valid UTF-8.
  */
-export function decodeTextFile(bytes: Uint8Array): string | undefined {
-  return isBinaryContent(bytes) ? undefined : new TextDecoder(detectBomEncoding(bytes)).decode(bytes);
+export function requireText(bytes: Uint8Array, subject = 'The file'): string {
+  const text = decodeStrictly(bytes, subject);
+  if (text.slice(0, BINARY_PROBE_BYTES).includes('\0')) throw createEncodingError(subject);
+  return text;
 }
 
 /** Removes a byte order mark and converts CRLF and CR to LF. Line numbers are the ones that an editor shows. */

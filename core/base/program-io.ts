@@ -5,7 +5,7 @@ import type { AskGit } from './ask-git';
 export interface ProgramIo {
   readonly stdout: (text: string) => void;
   readonly stderr: (text: string) => void;
-  /** Reads all of stdin, and warns if it has to guess the encoding. With `wait`, may return before stdin is closed. */
+  /** Reads all of stdin, and throws `bad_data` unless it is text. With `wait`, may return before stdin is closed. */
   readonly readStdin: (wait?: StdinWait) => Promise<string>;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly cwd: string;

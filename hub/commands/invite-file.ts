@@ -1,7 +1,8 @@
 /** Reads the list of users for `ctx hub invite --from`. */
 
+import { decodeLeniently } from '../../core/base/decode';
 import { HubError } from '../../core/base/errors';
-import { decodeSpreadsheet, parseSpreadsheet, type SheetLayout } from '../../core/machine/command-line/spreadsheet';
+import { parseSpreadsheet, type SheetLayout } from '../../core/machine/command-line/spreadsheet';
 import { isPersonName, isRole } from '../../core/model/protocol/roles';
 
 const MAX_INVITEES = 1_000;
@@ -27,7 +28,8 @@ interface Invitee {
 
 /** @throws HubError if the file can't be understood, so that nobody is invited from it */
 export function parseInviteFile(bytes: Uint8Array, file: string): readonly Invitee[] {
-  const records = parseSpreadsheet(decodeSpreadsheet(bytes), file, LAYOUT);
+  // An invalid byte is an error only in a column that is used.
+  const records = parseSpreadsheet(decodeLeniently(bytes), file, LAYOUT);
   if (records.length > MAX_INVITEES) throw new HubError('usage', `${file} has more than ${MAX_INVITEES} names.`);
   return records.map(({ line, key, values }) => {
     const roles = values.map((value) => value.toLowerCase().replace(/^"(.*)"$/, '$1'));

@@ -2,9 +2,9 @@
 
 import type { Stats } from 'node:fs';
 import * as z from 'zod';
+import { decodeLeniently } from '../../core/base/decode';
 import { HubError } from '../../core/base/errors';
 import { tryParseJson } from '../../core/base/try-parse-json';
-import { decodeSpreadsheet } from '../../core/machine/command-line/spreadsheet';
 import { withFileErrors } from '../../core/machine/files/file-errors';
 import { readChecked } from '../../core/machine/files/regular-file';
 import { escapeLine } from '../../core/model/entry/untrusted-text';
@@ -87,8 +87,7 @@ const createListError = (problem: string, advice = FORMAT_ADVICE): HubError =>
 
 /** Parses JSON values that follow each other, as `--paginate` and `--jq` print them. */
 function parseJsonValues(text: string, source: string): unknown[] {
-  if (text.includes('\0'))
-    throw createListError(`${source} is not UTF-8 text`, 'Save it as a file, and pass its name to --from.');
+  if (text.includes('\0')) throw createListError(`${source} is not UTF-8 text`, 'Save it as UTF-8.');
   // Turn `{…} {…}` into `{…}, {…}`, so that the values can be parsed as one array. The pattern also matches strings,
   // but only to skip the brackets in them. Files that were concatenated may each start with a byte order mark.
   const commaSeparatedText = text
@@ -134,5 +133,5 @@ export function readRepositoryList(file: string, source: string): readonly Repos
       throw new HubError('usage', `${source} is larger than ${MAX_FILE_MIB} MiB. Link its repositories in parts.`);
   };
   const { bytes } = withFileErrors('read', file, () => readChecked(file, 0, checkStats));
-  return parseRepositoryList(decodeSpreadsheet(bytes), source);
+  return parseRepositoryList(decodeLeniently(bytes), source);
 }

@@ -6,7 +6,7 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { decodeTextFile } from '../../base/decode';
+import { requireText } from '../../base/decode';
 import { HubError } from '../../base/errors';
 import { shellQuote } from '../../base/shell-quote';
 import { pluralize } from '../../base/units';
@@ -73,8 +73,7 @@ async function listFolder({ commit, run }: SourceRepository, folder: string) {
 async function listRuleFolders(repository: SourceRepository): Promise<string[]> {
   const [bytes] = await readFiles(repository, [RULES_CONFIG_FILE]);
   if (bytes === undefined) return [RULES_DIR];
-  // A file that isn't text is parsed as a zero byte, so that it is reported as invalid, and isn't taken for empty.
-  const { config, problems } = parseRulesConfig(decodeTextFile(bytes) ?? '\0');
+  const { config, problems } = parseRulesConfig(requireText(bytes, `Its ${RULES_CONFIG_FILE}`));
   const [problem] = problems;
   if (problem === undefined) return [RULES_DIR, ...config.folders.map((folder) => folder.path)];
   throw new HubError('bad_data', `Its ${problem.file} is invalid at line ${problem.line}: ${problem.message}`);

@@ -6,7 +6,7 @@
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
-import { decodeTextFile } from '../../base/decode';
+import { requireText } from '../../base/decode';
 import { HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
@@ -71,7 +71,7 @@ export async function withRulesLock<T>(paths: ProjectPaths, work: () => Promise<
 export function prepareConfigEdit(root: string, edit: ConfigListEdit): () => Promise<void> {
   const file = path.join(root, RULES_CONFIG_FILE);
   const stats = fs.lstatSync(file, { throwIfNoEntry: false });
-  const currentText = stats === undefined ? '' : (decodeTextFile(readRuleBytes(root, RULES_CONFIG_FILE)) ?? '');
+  const currentText = stats === undefined ? '' : requireText(readRuleBytes(root, RULES_CONFIG_FILE), RULES_CONFIG_FILE);
   const editedText = editRulesConfig(currentText, edit);
   return () => writeFileAtomic(file, editedText, { expected: { stats } });
 }

@@ -3,10 +3,9 @@
  * write them. A change to several files happens completely or not at all.
  */
 
-import { isUtf8 } from 'node:buffer';
 import fs from 'node:fs';
 import path from 'node:path';
-import { decodeTextFile, detectBomEncoding } from '../../base/decode';
+import { detectBomEncoding, requireText } from '../../base/decode';
 import { HubError, onHubError } from '../../base/errors';
 import { readRecords } from '../../documents/records/read-records';
 import type { DecisionRecord, FileTree } from '../../documents/records/record';
@@ -59,12 +58,8 @@ export function resolveInside(root: string, file: string): string {
  */
 export function readRecordText(root: string, file: string): string {
   const bytes = readSmallFileBytes(resolveInside(root, file));
-  if (detectBomEncoding(bytes) !== 'utf-8') return `\uFEFF${decodeTextFile(bytes) ?? ''}`;
-  if (isUtf8(bytes) && !bytes.includes(0)) return bytes.toString();
-  throw new HubError(
-    'bad_data',
-    `${formatPath(file)} is not UTF-8 text, so nothing was changed. Save it as UTF-8, and try again.`,
-  );
+  const text = requireText(bytes, formatPath(file));
+  return detectBomEncoding(bytes) === 'utf-8' ? bytes.toString() : `\uFEFF${text}`;
 }
 
 /** Returns the working tree as it would be after the edits. */

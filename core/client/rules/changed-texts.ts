@@ -12,7 +12,7 @@ import {
 import { type ChangedFile, type FileContent, readGitBlobs } from '../../machine/git/changes';
 import { hasBinaryExtension, isLfsPointer, readLfsHash } from '../../rules/base/lfs';
 import { MAX_CHECKED_FILE_BYTES } from '../../rules/base/limits';
-import { looksBinary } from '../../rules/base/source-text';
+import { hasUndecodedBytes, looksBinary } from '../../rules/base/source-text';
 import type { RuleSeverity } from '../../rules/formats/model';
 import { getLanguageName } from '../../rules/syntax/lexer';
 import { decodeCheckedContent, isGeneratedFile } from './checked-files';
@@ -34,6 +34,8 @@ export type ChangedText =
       readonly previousVersions: readonly TextVersion[];
       /** True if the previous version is in Git LFS, so that there is no way to tell which lines are new. */
       readonly isPreviousUnknown: boolean;
+      /** True if some bytes of the current version couldn't be decoded. */
+      readonly isIncomplete: boolean;
     }
   | { readonly kind: 'unreadable'; readonly severity: RuleSeverity; readonly reason: string }
   /** A binary file, a symbolic link, a file that ctx generated, or a file whose content hasn't changed. */
@@ -100,7 +102,8 @@ function decodeChange(root: string, newVersion: StoredVersion, storedVersions: r
     filter === 'lfs' ? previousVersions.map(({ text }) => readLfsHash(text)).filter((hash) => hash !== undefined) : [];
   const wasInLfs = lfsHashes.length > 0;
   if (wasInLfs && (hasBinaryExtension(file) || lfsHashes.includes(sha256Hex(content.bytes)))) return NO_TEXT;
-  return { kind: 'text', currentVersion, previousVersions, isPreviousUnknown: wasInLfs };
+  const isIncomplete = !hasBinaryExtension(file) && hasUndecodedBytes(content.bytes, currentVersion.text);
+  return { kind: 'text', currentVersion, previousVersions, isPreviousUnknown: wasInLfs, isIncomplete };
 }
 
 /** Returns functions that look up the attributes of a project-relative path, after and before the change. */

@@ -11,6 +11,7 @@ import type { ChangedFile } from '../../machine/git/changes';
 import { readAuthorIdentity } from '../../machine/git/config';
 import { MAIN_INSTRUCTION_FILE } from '../../rules/base/agent-block';
 import { MAX_VIOLATIONS } from '../../rules/base/limits';
+import { UNDECODED_ADVICE } from '../../rules/base/source-text';
 import { checkText, type RuleIgnore, type RuleViolation } from '../../rules/check';
 import type { AuthoredFiles } from '../../rules/checks/exempt-authors';
 import type { ChangeFindings, FileViolation } from '../../rules/evaluate-change';
@@ -176,6 +177,10 @@ async function scanFiles(
     onProgress?.(filesToScan.length + SCAN_PARTS * visitedFileCount++, PROGRESS_PARTS * filesToScan.length);
     if (content.kind === 'unreadable') reportUnchecked(content.severity, content.reason);
     if (content.kind !== 'text') continue;
+    if (content.isIncomplete) {
+      const message = `Only partly checked, because some of its bytes aren't valid text. ${UNDECODED_ADVICE}`;
+      problems.push({ file, line: 1, severity: 'warning', message, kind: 'unchecked-file' });
+    }
 
     try {
       const path = file === instructionLinkTarget ? MAIN_INSTRUCTION_FILE : file;

@@ -2,7 +2,7 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { decodeTextFile } from '../../base/decode';
+import { requireText } from '../../base/decode';
 import { HubError } from '../../base/errors';
 import { getErrno, toFileError, withFileErrors } from '../../machine/files/file-errors';
 import { isReachableDirectory } from '../../machine/files/folders';
@@ -66,8 +66,7 @@ export function loadRulesConfig(root: string, problems: RuleProblem[]): RulesCon
   if (!isPresent(root, RULES_CONFIG_FILE)) return EMPTY_RULES_CONFIG;
 
   try {
-    const text = decodeTextFile(readRuleBytes(root, RULES_CONFIG_FILE));
-    if (text === undefined) return reportProblem(RULES_CONFIG_FILE, 'The file is not text. Save it as UTF-8.');
+    const text = requireText(readRuleBytes(root, RULES_CONFIG_FILE));
     const parsedConfig = parseRulesConfig(text);
     problems.push(...parsedConfig.problems);
     return parsedConfig.config;

@@ -7,7 +7,7 @@
  */
 
 import { blankFencedCode } from '../../base/code-fence';
-import { detectBomEncoding } from '../../base/decode';
+import { decodeLeniently } from '../../base/decode';
 import { groupBy } from '../../base/group-by';
 import { looksEnglish } from '../../base/looks-english';
 import { getParent } from '../../base/parent-folder';
@@ -75,7 +75,7 @@ function isUnpublished(page: string, text: string): boolean {
 }
 
 function readMarks(page: string, bytes: Uint8Array): PageMarks {
-  const text = toLf(new TextDecoder(detectBomEncoding(bytes)).decode(bytes));
+  const text = toLf(decodeLeniently(bytes));
   // This uses the simple parser on purpose. A better one could publish a page that has been left out so far.
   const { fields, body } = splitPageByLines(text);
   const edges = [text.slice(0, SIGNATURE_LENGTH), body.slice(0, SIGNATURE_LENGTH), body.slice(-SIGNATURE_LENGTH)];

@@ -1,6 +1,7 @@
 /** Parses and updates `.context/project.yml` as people type and paste it. */
 
 import { type Document, isMap, isNode, isScalar, isSeq, LineCounter } from 'yaml';
+import { decodeLeniently } from '../../base/decode';
 import { parseYaml } from '../../base/parse-yaml';
 
 /** People write these by hand, perhaps before the project has a name. */
@@ -31,13 +32,6 @@ export interface Settings {
 const toKey = (name: string): SettingKey | undefined =>
   KEYS.find((key) => key.toLowerCase() === name.replaceAll(/[-_ ]/g, '').toLowerCase());
 
-/** Decodes UTF-8, or UTF-16 with a byte order mark, which Windows PowerShell writes. */
-function decode(bytes: Uint8Array): string {
-  if (bytes[0] === 0xff) return new TextDecoder('utf-16le').decode(bytes);
-  if (bytes[0] === 0xfe) return new TextDecoder('utf-16be').decode(bytes);
-  return new TextDecoder('utf-8').decode(bytes);
-}
-
 /** Replaces what looks right on a screen, but means something else in YAML. */
 const normalize = (text: string): string =>
   text
@@ -58,7 +52,7 @@ interface ParsedFile {
 }
 
 function parse(bytes: Uint8Array): ParsedFile | undefined {
-  const text = normalize(decode(bytes));
+  const text = normalize(decodeLeniently(bytes));
   // A pasted line often brings an indent along.
   for (const candidate of [text, text.replaceAll(/^ +(?=[\w-]+: )/gm, '')]) {
     const lineCounter = new LineCounter();
@@ -89,7 +83,7 @@ const listPairs = ({ contents }: Document): readonly (readonly [name: string, va
 export function findSyntaxErrorLine(bytes: Uint8Array): number {
   const lineCounter = new LineCounter();
   const normalizeKey = (key: unknown): unknown => toKey(String(key)) ?? key;
-  const [error] = parseYaml(normalize(decode(bytes)).trimEnd(), {
+  const [error] = parseYaml(normalize(decodeLeniently(bytes)).trimEnd(), {
     schema: 'failsafe',
     lineCounter,
     normalizeKey,
@@ -154,5 +148,5 @@ export function updateSettings(
     else document.set(name, value);
   }
   const text = document.toString({ lineWidth: 0 });
-  return decode(bytes).includes('\r\n') ? text.replaceAll('\n', '\r\n') : text;
+  return decodeLeniently(bytes).includes('\r\n') ? text.replaceAll('\n', '\r\n') : text;
 }

@@ -66,18 +66,6 @@ const RUNAWAY_CELL = /^"[^"\n]*\n|\n\S+\t/;
 const DELIMITER_AFTER_TEXT = /[^\s;,] *([\t;,])/;
 /** What may come before the table: byte order marks, and a line such as `sep=;`, in which Excel names the delimiter. */
 const PREAMBLE = /^\uFEFF*(?:"?sep=."?(?=[\r\n]))?/i;
-/** The start of UTF-16 text that was decoded as UTF-8: the two bytes of its byte order mark, and soon a zero byte. */
-const MISREAD_UTF16 = /^\uFFFD{2}.?\0/s;
-
-/** Decodes UTF-8 or UTF-16. Invalid bytes become U+FFFD, which is an error only in the columns that are used. */
-export function decodeSpreadsheet(bytes: Uint8Array): string {
-  const [firstByte, secondByte] = bytes;
-  // Without a byte order mark, UTF-16 is recognized by the zero byte in an ASCII character.
-  const isLittleEndian = (firstByte === 0xff && secondByte === 0xfe) || secondByte === 0;
-  const isBigEndian = (firstByte === 0xfe && secondByte === 0xff) || firstByte === 0;
-  if (isLittleEndian) return new TextDecoder('utf-16le').decode(bytes);
-  return new TextDecoder(isBigEndian ? 'utf-16be' : 'utf-8').decode(bytes);
-}
 
 /** Reduces a header to lowercase letters and digits: `Entry ID (required)` -> `entryid`. */
 const normalizeHeader = (cell: string): string => cell.toLowerCase().replaceAll(HEADER_DECORATION, '');
@@ -258,9 +246,7 @@ function readRecords(text: string, layout: SheetLayout): readonly SheetRecord[] 
  */
 export function parseSpreadsheet(text: string, fileName: string, layout: SheetLayout): readonly SheetRecord[] {
   if (text.includes('\0')) {
-    const problem = MISREAD_UTF16.test(text)
-      ? 'is UTF-16 text. Pass the file by name, or convert it to UTF-8.'
-      : 'is not a text file. If it is a workbook, such as an .xlsx file, save it as CSV.';
+    const problem = 'is not a text file. If it is a workbook, such as an .xlsx file, save it as CSV in UTF-8.';
     throw new HubError('bad_data', `${fileName} ${problem}`);
   }
 

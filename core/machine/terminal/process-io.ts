@@ -1,24 +1,13 @@
 /** Implements {@link ProgramIo} for the current process, along with progress output and prompts. */
 
-import { isUtf8 } from 'node:buffer';
 import fs from 'node:fs';
 import type readline from 'node:readline';
 import { Writable } from 'node:stream';
+import { requireText } from '../../base/decode';
 import { HubError } from '../../base/errors';
 import type { ProgramIo, StdinWait } from '../../base/program-io';
 import { toFileError, withFileErrors } from '../files/file-errors';
 import { exitWhenSafe } from './exit-guard';
-
-/** Windows pipes text in UTF-16 or in a legacy encoding. */
-async function decodeInput(bytes: Buffer): Promise<string> {
-  if (isUtf8(bytes) && !bytes.includes(0)) return bytes.toString('utf8');
-  const { decodeSourceText, detectSourceEncoding, UNKNOWN_ENCODING } = await import('../../rules/base/source-text');
-  if (detectSourceEncoding(bytes) === UNKNOWN_ENCODING) {
-    const advice = 'Check its special characters, or convert it to UTF-8 first.';
-    process.stderr.write(`ctx: warning: Standard input isn't UTF-8, so it was read as Windows-1252. ${advice}\n`);
-  }
-  return decodeSourceText(bytes);
-}
 
 async function readStdin(waitOptions?: StdinWait): Promise<string> {
   const chunks: Buffer[] = [];
@@ -48,7 +37,7 @@ async function readStdin(waitOptions?: StdinWait): Promise<string> {
   }
 
   // A caller that leaves the input open may have stopped in the middle of a character.
-  return waitOptions === undefined ? decodeInput(Buffer.concat(chunks)) : getText();
+  return waitOptions === undefined ? requireText(Buffer.concat(chunks), 'Standard input') : getText();
 }
 
 function isStdinRedirected(): boolean {

@@ -8,10 +8,8 @@ import { BINARY_PROBE_BYTES } from '../../base/decode';
 import { HubError } from '../../base/errors';
 import { toSingleLine } from '../../model/entry/untrusted-text';
 
-type WideEncoding = 'utf-16le' | 'utf-16be' | 'utf-32le' | 'utf-32be';
-
 /** UTF-32 comes first, because its little-endian mark starts with that of UTF-16. */
-const WIDE_ENCODINGS: readonly { name: WideEncoding; byteOrderMark: string }[] = [
+const WIDE_ENCODINGS: readonly { name: string; byteOrderMark: string }[] = [
   { name: 'utf-32le', byteOrderMark: '\xFF\xFE\0\0' },
   { name: 'utf-32be', byteOrderMark: '\0\0\xFE\xFF' },
   { name: 'utf-16le', byteOrderMark: '\xFF\xFE' },
@@ -40,50 +38,27 @@ const ENCODING_ALIASES: Readonly<Record<string, string>> = {
 /** `TextDecoder` takes these names for Windows-1252, but Git doesn't. */
 const LATIN_1_NAME = /^(?:latin-?1|l1|iso[-_]?8859[-_]?1|cp819)$/;
 
-/** The encoding that is reported for a file which isn't Unicode, and declares no encoding. */
-export const UNKNOWN_ENCODING = 'unknown';
-
 const toBuffer = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 /** Returns the start of a file with one character for each byte. */
 const readSample = (bytes: Uint8Array): string => toBuffer(bytes).toString('latin1', 0, BINARY_PROBE_BYTES);
 const countMatches = (text: string, pattern: RegExp): number => text.match(pattern)?.length ?? 0;
 
-function decodeWideText(bytes: Uint8Array, encoding: WideEncoding): string {
-  if (encoding.startsWith('utf-16')) return new TextDecoder(encoding).decode(bytes);
+/** `TextDecoder` doesn't support UTF-32. */
+function decodeUtf32(bytes: Uint8Array, isLittleEndian: boolean): string {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   let text = '';
   for (let offset = 0; offset + 4 <= bytes.length; offset += 4) {
-    const codePoint = view.getUint32(offset, encoding === 'utf-32le');
+    const codePoint = view.getUint32(offset, isLittleEndian);
     text += codePoint > 0x10ffff ? '\uFFFD' : String.fromCodePoint(codePoint);
   }
   return text.replace(/^\uFEFF/, '');
 }
 
-/**
- * Recognizes UTF-16 and UTF-32. Without a byte order mark, it decodes the start of the file in each encoding, and picks
- * the one that gives the most ASCII. At least a quarter of that text must be ASCII.
- */
-function detectWideEncoding(bytes: Uint8Array): WideEncoding | undefined {
-  const sample = readSample(bytes);
-  const bomEncoding = WIDE_ENCODINGS.find(({ byteOrderMark }) => sample.startsWith(byteOrderMark));
+/** Returns the form of UTF-16 or UTF-32 that a byte order mark declares. */
+function findWideEncoding(sample: string): string | undefined {
   // Wide text has a NUL byte in every space and line break. Without one, the mark was put in front of ordinary text.
-  if (!sample.includes('\0')) return /[ \n]|^..[!-~]+$/.test(sample) ? undefined : bomEncoding?.name;
-  if (bomEncoding !== undefined) return bomEncoding.name;
-
-  const candidates = WIDE_ENCODINGS.map(({ name }) => {
-    const text = decodeWideText(bytes.subarray(0, BINARY_PROBE_BYTES), name);
-    const unusualCount = countMatches(text, /[^\P{C}\t\n\r]|\uFFFD/gu);
-    const asciiCount = countMatches(text, /[\t\n\r -~]/g);
-    // Each stray NUL byte in ordinary text can account for one ASCII character.
-    const isText =
-      asciiCount >= Math.min(text.length, MAX_STRAY_NUL_RUNS + 1) &&
-      unusualCount <= 1 + text.length * MAX_CONTROL_FRACTION;
-    return { name, asciiFraction: isText ? asciiCount / text.length : 0 };
-  });
-
-  return candidates
-    .filter(({ asciiFraction }) => asciiFraction >= 0.25)
-    .sort((a, b) => b.asciiFraction - a.asciiFraction)[0]?.name;
+  if (!sample.includes('\0') && /[ \n]|^..[!-~]+$/.test(sample)) return undefined;
+  return WIDE_ENCODINGS.find(({ byteOrderMark }) => sample.startsWith(byteOrderMark))?.name;
 }
 
 /** Whether a file is binary, as opposed to text with stray NUL bytes or in a wide encoding. Reads only its start. */
@@ -91,7 +66,7 @@ export function looksBinary(bytes: Uint8Array): boolean {
   if (!toBuffer(bytes).subarray(0, BINARY_PROBE_BYTES).includes(0)) return false;
   const sample = readSample(bytes);
   if (BINARY_SIGNATURE.test(sample)) return true;
-  if (TEXT_FIRST_LINE.test(sample) || detectWideEncoding(bytes) !== undefined) return false;
+  if (TEXT_FIRST_LINE.test(sample) || findWideEncoding(sample) !== undefined) return false;
   const textLength = sample.replaceAll('\0', '').length;
   const unusualCount =
     countMatches(sample, CONTROL_CHARACTERS) + Math.max(0, countMatches(sample, /\0+/g) - MAX_STRAY_NUL_RUNS);
@@ -103,29 +78,6 @@ export const mayBeBinary = (text: string): boolean =>
   // DOS programs end a text file with Ctrl+Z.
   BINARY_SIGNATURE.test(text) || text.includes('\0') || text.replace(/\x1A$/, '').search(CONTROL_CHARACTERS) !== -1;
 
-/**
- * @param encoding a result of {@link detectSourceEncoding} that isn't Unicode
- * @throws RangeError if it isn't supported
- */
-export function createLegacyDecoder(encoding: string): (bytes: Uint8Array) => string {
-  if (LATIN_1_NAME.test(encoding)) return (bytes) => toBuffer(bytes).toString('latin1');
-  const decoder = new TextDecoder(ENCODING_ALIASES[encoding] ?? encoding);
-  // Some versions of Node.js read Windows-1252 as Latin-1, except in a stream.
-  return (bytes) => decoder.decode(bytes, { stream: true }) + decoder.decode();
-}
-
-/** Reads what isn't valid UTF-8 as Windows-1252, so that converting an old file to UTF-8 leaves its text the same. */
-function decodeUnknownEncoding(bytes: Uint8Array): string {
-  const decodeLegacy = createLegacyDecoder('windows-1252');
-  return toBuffer(bytes)
-    .toString('latin1')
-    .replace(/^(?:\xFF\xFE|\xFE\xFF)/, '')
-    .replaceAll(/[\x80-\xFF]+/g, (characters) => {
-      const runBytes = Buffer.from(characters, 'latin1');
-      return isUtf8(runBytes) ? runBytes.toString() : decodeLegacy(runBytes);
-    });
-}
-
 export const isUnicodeEncoding = (name: string): boolean => /^(?:utf|ucs)-?(?:8|16|32|2|4)/i.test(name);
 
 /** Returns the lowercase name of the encoding in which {@link decodeSourceText} reads the content. */
@@ -134,26 +86,50 @@ export function detectSourceEncoding(bytes: Uint8Array, declaredEncoding = 'utf-
   if (!isUnicodeEncoding(name)) return name;
   // An attribute can be wrong, so it is trusted only if the file has the NUL bytes that wide text has.
   const statedEncoding = WIDE_ENCODINGS.find((encoding) => name.startsWith(encoding.name) && bytes.includes(0))?.name;
-  return statedEncoding ?? detectWideEncoding(bytes) ?? (isUtf8(bytes) ? 'utf-8' : UNKNOWN_ENCODING);
+  return statedEncoding ?? findWideEncoding(readSample(bytes)) ?? 'utf-8';
 }
 
 /**
- * Decodes content for which {@link looksBinary} is false.
+ * Decodes content for which {@link looksBinary} is false. Invalid bytes become U+FFFD.
  * @param declaredEncoding the encoding that `working-tree-encoding` declares.
  * @throws HubError `config` if the declared encoding isn't supported
  */
 export function decodeSourceText(bytes: Uint8Array, declaredEncoding?: string): string {
   const name = detectSourceEncoding(bytes, declaredEncoding);
-  const wideEncoding = WIDE_ENCODINGS.find((encoding) => encoding.name === name);
-  if (wideEncoding !== undefined) return decodeWideText(bytes, wideEncoding.name);
   if (name === 'utf-8') return new TextDecoder().decode(bytes);
-  if (name === UNKNOWN_ENCODING) return decodeUnknownEncoding(bytes);
+  if (name.startsWith('utf-32')) return decodeUtf32(bytes, name === 'utf-32le');
+  if (LATIN_1_NAME.test(name)) return toBuffer(bytes).toString('latin1');
   try {
-    return createLegacyDecoder(name)(bytes);
+    const decoder = new TextDecoder(ENCODING_ALIASES[name] ?? name);
+    // Some versions of Node.js read Windows-1252 as Latin-1, except in a stream.
+    return decoder.decode(bytes, { stream: true }) + decoder.decode();
   } catch {
     throw new HubError(
       'config',
       `ctx can't read the encoding "${toSingleLine(declaredEncoding ?? name, 40)}". Check it with --staged.`,
     );
   }
+}
+
+/** Whether {@link decodeSourceText} has replaced bytes, as opposed to finding U+FFFD in valid UTF-8. */
+export const hasUndecodedBytes = (bytes: Uint8Array, text: string): boolean =>
+  text.includes('\uFFFD') && !isUtf8(bytes);
+
+export const UNDECODED_ADVICE = 'Save it as UTF-8, or set working-tree-encoding in .gitattributes.';
+
+const LINE = /[^\r\n]+/g;
+const maskNonAscii = (line: string): string => line.replaceAll(/[^\0-\x7F]+/g, '\uFFFD');
+
+/**
+ * Fills in the characters of a previous version that couldn't be decoded, from the current lines with the same ASCII
+ * text. Otherwise, saving a file as UTF-8 would make the old violations on those lines new.
+ */
+export function fillUndecodedLines(previousText: string, currentText: string): string {
+  if (!previousText.includes('\uFFFD')) return previousText;
+  const currentLines = new Set(currentText.match(LINE));
+  const linesByMask = new Map([...currentLines].map((line) => [maskNonAscii(line), line]));
+  return previousText.replaceAll(LINE, (line) => {
+    if (!line.includes('\uFFFD') || currentLines.has(line)) return line;
+    return linesByMask.get(maskNonAscii(line)) ?? line;
+  });
 }

@@ -1,7 +1,7 @@
 /** Parses the files in rule folders. Each file produces a rule or a problem, or is skipped with a reason. */
 
 import { getTextBeforeFence } from '../../base/code-fence';
-import { decodeTextFile, findConflictMarkerLine } from '../../base/decode';
+import { findConflictMarkerLine, requireText } from '../../base/decode';
 import { HubError } from '../../base/errors';
 import { hasBinaryExtension } from '../base/lfs';
 import { MAX_RULES, MAX_TOTAL_RULE_SIZE } from '../base/limits';
@@ -49,8 +49,7 @@ function readRule({ file, read, hasFolderScope }: RuleFolderFile, name: string, 
     problems: [{ file, line, severity: 'error', message } as const],
   });
   try {
-    const text = decodeTextFile(read());
-    if (text === undefined) return createFailure('The file is not text. Save it as UTF-8.');
+    const text = requireText(read());
     // A rule about merge conflicts may include conflict markers in a code block.
     const conflictLine = findConflictMarkerLine(getTextBeforeFence(text));
     return conflictLine === undefined

@@ -3,7 +3,6 @@
  * baseline already has isn't new, and the editor shows it only as a hint.
  */
 
-import { isUtf8 } from 'node:buffer';
 import fs from 'node:fs';
 import path from 'node:path';
 import { decodeCheckedContent } from '../../../core/client/rules/checked-files';
@@ -77,10 +76,8 @@ export async function readFileBaseline(root: string, file: string): Promise<File
     const previousPath = path.posix.relative(`/${folder}`, `/${paths[index++] ?? repositoryPath}`);
     const text = decodeCheckedContent(content);
     if (text === undefined) continue;
-    // An editor may open a file in a legacy encoding as UTF-8, with replacement characters.
-    const texts = isUtf8(content.bytes) ? [text] : [text, content.bytes.toString()];
-    previousTexts.push(...texts);
-    previousPaths.push(...texts.map(() => previousPath));
+    previousTexts.push(text);
+    previousPaths.push(previousPath);
   }
 
   if (filter === 'lfs' && previousTexts.some(isLfsPointer)) return undefined;

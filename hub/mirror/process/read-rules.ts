@@ -1,6 +1,6 @@
 /** Reads a commit's rules, and the adoption reports for the sources that it follows. */
 
-import { decodeTextFile } from '../../../core/base/decode';
+import { requireText } from '../../../core/base/decode';
 import { isInFolder } from '../../../core/documents/records/paths';
 import { sha256Hex } from '../../../core/machine/files/sha256';
 import { toAdoptionKey } from '../../../core/model/entry/adoption-id';
@@ -37,10 +37,8 @@ const listErrors = (problems: readonly RuleProblem[]): FileProblem[] =>
 
 async function readText(files: TipFiles, file: string, maxBytes: number, problems: FileProblem[]) {
   const read = await files.readOne(file, maxBytes);
-  const bytes = read && tryRead(read, (message) => problems.push({ file, message }));
-  const text = bytes && decodeTextFile(bytes);
-  if (bytes && text === undefined) problems.push({ file, message: 'The file is not text. Save it as UTF-8.' });
-  return text;
+  const report = (message: string): void => void problems.push({ file, message });
+  return read && tryRead(() => requireText(read()), report);
 }
 
 async function readConfig(files: TipFiles, problems: FileProblem[]): Promise<RulesConfig> {

@@ -1374,9 +1374,9 @@ export const mutants = [
     edits: [['selectNewFindings', '[...poolsByLocation.values()].flat()', 'knownFindings.slice(0, 0)']],
   },
   {
-    name: 'fixes: a fix splits a character in an unknown encoding',
+    name: 'fixes: a fix rewrites bytes that were not decoded',
     tests: ['test/integration/cli/checks/fix-property.test.ts'],
-    edits: [['createCopyingEncoder', 'offset > 0 &&', 'offset < 0 &&']],
+    edits: [['encodeFix', '.equals(bytes)', '']],
   },
   {
     name: 'fixes: a second run changes the file again',

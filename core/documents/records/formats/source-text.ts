@@ -2,24 +2,17 @@
 
 import { stripVTControlCharacters } from 'node:util';
 import { normalizeMarkerSpaces } from '../../../base/blocks';
-import { detectBomEncoding } from '../../../base/decode';
+import { decodeStrictly } from '../../../base/decode';
 import { HubError } from '../../../base/errors';
 import { MAX_CONTENT_BYTES } from '../../../base/limits';
 import { toLf } from '../../../model/context-files/fields';
 
-/**
- * Decodes UTF-8, or UTF-16 with a byte order mark (common on Windows). Legacy encodings can't be detected reliably.
- * @throws HubError if the file is too large or in another encoding
- */
+/** @throws HubError if the file is too large, or isn't UTF-8 or UTF-16 */
 export function decodeSource(bytes: Uint8Array): string {
   if (bytes.length > MAX_CONTENT_BYTES)
     throw new HubError('too_large', `The file is larger than ${MAX_CONTENT_BYTES} bytes.`);
-  try {
-    // Text that was copied from a terminal may contain color codes.
-    return stripVTControlCharacters(new TextDecoder(detectBomEncoding(bytes), { fatal: true }).decode(bytes));
-  } catch (error) {
-    throw new HubError('bad_data', 'The file is not UTF-8 text. Save it as UTF-8 and try again.', { cause: error });
-  }
+  // Text that was copied from a terminal may contain color codes.
+  return stripVTControlCharacters(decodeStrictly(bytes));
 }
 
 /** Normalizes insignificant differences in how editors save text. */

@@ -84,6 +84,12 @@ describe('ctx check, coverage of changed files', () => {
     await assertInEveryMode(project, ['new-cr.sql:2', 'wide.sql:2']);
   });
 
+  it('checks the valid text of a file that has invalid bytes, and names the file', async () => {
+    const project = createRepository({ 'a.sql': latin1(OLD) });
+    writeFiles(project, { 'a.sql': latin1(`${OLD}später bad\n`), 'b.sql': 'It has a real \uFFFD.\n' });
+    await assertInEveryMode(project, ['a.sql:7', 'warning a.sql']);
+  });
+
   it("names a file whose encoding it can't read, and checks it once it is staged", async () => {
     const project = createRepository({ '.gitattributes': '*.sql working-tree-encoding=CP850\n' });
     writeFiles(project, { 'a.sql': 'bad\n' });

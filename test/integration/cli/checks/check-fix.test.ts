@@ -62,7 +62,6 @@ describe('ctx check --fix', () => {
         'mark.txt': Buffer.from(`\uFEFF😀${text}`),
         'little.txt': Buffer.from(`\uFEFF${text}`, 'utf16le'),
         'big.txt': Buffer.from(`\uFEFF${text}`, 'utf16le').swap16(),
-        'legacy.txt': Buffer.from(`\x80\n${text}`, 'latin1'),
       };
     };
     const project = createRuleProject({ ...FIX, ...encode('os') });
@@ -108,6 +107,7 @@ describe('ctx check --fix', () => {
     'conflict markers': [{ 'a.go': '<<<<<<<<<< ours\r\nos.A\r\n==========\r\n>>>>>>>>>> theirs\r\n' }, /conflict/],
     'a PDF': [{ 'a.go': '%PDF-1.4\nos.A\n' }, /binary/],
     'a NUL byte': [{ 'a.go': `${'text\n'.repeat(2000)}\0os.A\n` }, /binary/],
+    'invalid bytes': [{ 'a.go': Buffer.from('os.A é\n', 'latin1') }, /Save it as UTF-8/],
     'ISO-2022 text': [{ 'a.go': '\x1B$Bos.A\x1B(B\n' }, /encoding/],
   };
   for (const [name, [files, reason]] of Object.entries(OBSTACLES))

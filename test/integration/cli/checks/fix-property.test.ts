@@ -58,7 +58,8 @@ const WORDS = ['old', '\\', '@', ' ', 'f(', ')', 'x', '\n', '\r\n', '\r'];
 const fileArbitrary = fc.constantFrom(...ENCODINGS).chain((encoding) =>
   fc.record({
     encoding: fc.constant(encoding),
-    isDeclared: fc.boolean(),
+    // Without a byte order mark, only the attribute tells wide text from binary data.
+    isDeclared: /[LB]E$/.test(encoding.name) ? fc.constant(true) : fc.boolean(),
     attribute: fc.oneof(
       { weight: 4, arbitrary: fc.constantFrom('', 'text', 'text=auto', 'eol=crlf', 'eol=lf', '-text', '-diff') },
       { weight: 1, arbitrary: fc.constantFrom(...BINARY_ATTRIBUTES) },

@@ -160,21 +160,31 @@ describe('a document that people bring', () => {
     assert.ok(project.read('LEARNINGS.md').includes(`(/.context/images/${listImages().join()})`));
   });
 
-  it('is decoded from a pipe, with a warning if its encoding is a guess', async () => {
+  it('is decoded from a pipe', async () => {
     const text = '# Größe\n\nGroße Pakete müssen \u001B[1;31m\u001B[38:5:196mgeteilt\u001B[0m werden.\n';
     const inputs = {
       utf8: Buffer.from(text),
       utf16: Buffer.from(`\uFEFF${text}`, 'utf16le'),
-      legacy: Buffer.from(text, 'latin1'),
     };
     for (const [id, input] of Object.entries(inputs)) {
       const args = [CTX, 'add', 'learning', '-', '--id', id];
       const { status, stderr } = spawnSync(process.execPath, args, { cwd: ada.dir, env: ada.env, input });
       assert.equal(status, 0, String(stderr));
-      assert.equal(String(stderr).includes('Windows-1252'), id === 'legacy');
       assert.match(String(stderr), /warning: Color codes were removed/);
       assert.equal((await show(ada, id)).content, 'Größe\n\nGroße Pakete müssen geteilt werden.');
     }
+  });
+
+  it("is rejected from a pipe if its encoding isn't declared", () => {
+    const before = ada.read('LEARNINGS.md');
+    const windows1251 = Buffer.from('cff0e8e2e5f20a0addf2ee20f2e5f1f22e0a', 'hex');
+    for (const input of [windows1251, Buffer.from('Привет\n\nЭто тест.\n', 'utf16le')]) {
+      const args = [CTX, 'add', 'learning', '-'];
+      const { status, stderr } = spawnSync(process.execPath, args, { cwd: ada.dir, env: ada.env, input });
+      assert.equal(status, 65);
+      assert.match(String(stderr), /Save it as UTF-8/);
+    }
+    assert.equal(ada.read('LEARNINGS.md'), before);
   });
 
   it('reports color codes in an option, and in text that is published as it is', async () => {

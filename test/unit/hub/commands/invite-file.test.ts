@@ -25,7 +25,7 @@ describe('a list of users from a spreadsheet', () => {
     'a repeated header': 'name,role\nada,reader\nname,role\nbob,',
     'a byte order mark': `\uFEFF${plain}`,
     'UTF-16LE': Buffer.from(`\uFEFF${plain}`, 'utf16le'),
-    'UTF-16BE without a byte order mark': Buffer.from(plain, 'utf16le').swap16(),
+    'UTF-16BE': Buffer.from(`\uFEFF${plain}`, 'utf16le').swap16(),
     'Latin-1 in an unused column': Buffer.from('name,city,role\nada,Köln,reader\nbob,,', 'latin1'),
   };
   for (const [form, content] of Object.entries(forms))

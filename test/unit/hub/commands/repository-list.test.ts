@@ -54,7 +54,6 @@ describe('a list of repositories to link', () => {
     'joined files with byte order marks': `\uFEFF${toJson(FIRST)}\r\n\uFEFF${toJson(SECOND)}\r\n`,
     'UTF-16LE': Buffer.from(`\uFEFF${PRETTY}`, 'utf16le'),
     'UTF-16BE': Buffer.from(`\uFEFF${PRETTY}`, 'utf16le').swap16(),
-    'UTF-16 without a byte order mark': Buffer.from(PRETTY, 'utf16le'),
   };
   for (const [name, contents] of Object.entries(formats)) {
     it(`reads ${name}`, () => {
@@ -104,7 +103,7 @@ describe('a list of repositories to link', () => {
     ["the host's error", toJson(FIRST) + toJson({ message: 'Not Found' }), /item 2 is the error "Not Found"/],
     ['a truncated list', PRETTY.slice(0, -20), /not JSON/],
     ['an unclosed string', `"${'\\"'.repeat(200_000)}`, /not JSON/],
-    ['UTF-16 in a pipe', Buffer.from(`\uFEFF${PRETTY}`, 'utf16le').toString(), /not UTF-8.*pass its name/],
+    ['UTF-16 without a byte order mark', Buffer.from(PRETTY, 'utf16le').toString(), /Save it as UTF-8/],
   ];
   for (const [name, text, message] of mistakes)
     it(`explains ${name}`, () =>

@@ -256,6 +256,7 @@ describe("a mirror's pass", () => {
       ['.context', /missing/, () => ({ '.context': undefined })],
       ['.context', /symbolic link/, () => ({ '.context': outside() })],
       [RULE, /Line \d+/, () => ({ [RULE]: '---\nforbid: [\n---\nAdd a test\n' })],
+      [RULE, /not UTF-8/, () => ({ [RULE]: Buffer.from('Add a café\n', 'latin1') })],
       [RULE, /symbolic link/, () => ({ [RULE]: { link: '/etc/hostname' } })],
       ['.context/rules.yml', /Line \d+/, () => ({ '.context/rules.yml': 'folders: [', [RULE]: undefined })],
       [CRON, /not UTF-8/, () => ({ [CRON]: Buffer.from(formatAdr('Café'), 'latin1') })],

@@ -15,26 +15,23 @@ describe('source text', () => {
   const encodings: Record<string, Buffer> = {
     'UTF-8': Buffer.from(TEXT),
     'UTF-8 with a byte order mark': Buffer.from(`\uFEFF${TEXT}`),
-    'UTF-8 behind a UTF-16 mark': Buffer.concat([latin1('\xFF\xFE'), Buffer.from(TEXT)]),
-    'Latin-1': latin1(TEXT),
+    'UTF-16LE': utf16(`\uFEFF${TEXT}`),
+    'UTF-16BE': utf16(`\uFEFF${TEXT}`).swap16(),
+    'UTF-32LE': utf32(`\uFEFF${TEXT}`),
+    'UTF-32BE': utf32(`\uFEFF${TEXT}`).swap32(),
   };
-  for (const [name, mark] of Object.entries({ with: '\uFEFF', without: '' })) {
-    encodings[`UTF-16LE ${name} a mark`] = utf16(mark + TEXT);
-    encodings[`UTF-16BE ${name} a mark`] = utf16(mark + TEXT).swap16();
-    encodings[`UTF-32LE ${name} a mark`] = utf32(mark + TEXT);
-    encodings[`UTF-32BE ${name} a mark`] = utf32(mark + TEXT).swap32();
-  }
   for (const [name, bytes] of Object.entries(encodings)) {
     it(`detects ${name}`, () => assert.deepEqual([looksBinary(bytes), decodeSourceText(bytes)], [false, TEXT]));
   }
 
-  it('keeps the UTF-8 characters of a file that also has legacy ones', () => {
-    assert.equal(decodeSourceText(Buffer.concat([Buffer.from('日本 '), latin1('ä')])), '日本 ä');
+  it('guesses nothing, and keeps the valid characters of a file that has invalid ones', () => {
+    assert.equal(decodeSourceText(Buffer.concat([Buffer.from('日本 '), latin1('ä')])), '日本 \uFFFD');
+    assert.equal(decodeSourceText(Buffer.concat([latin1('\xFF\xFE'), Buffer.from(TEXT)])), `\uFFFD\uFFFD${TEXT}`);
   });
 
   it('tells Windows-1252 from Latin-1, as Git does', () => {
-    const decoded = [undefined, 'CP1252', 'ISO-8859-1'].map((name) => decodeSourceText(latin1('\x93\x80'), name));
-    assert.deepEqual(decoded, ['“€', '“€', '\x93\x80']);
+    const decoded = ['CP1252', 'ISO-8859-1'].map((name) => decodeSourceText(latin1('\x93\x80'), name));
+    assert.deepEqual(decoded, ['“€', '\x93\x80']);
   });
 
   it('uses a declared encoding, unless the file is plainly not in it', () => {
