@@ -14,6 +14,7 @@ import { parseStoredEntry } from '../../../../../core/machine/cache-db/stored-li
 import { Database } from '../../../../../core/machine/database/database';
 import type { Sqlite } from '../../../../../core/machine/database/sqlite';
 import { sha256Hex } from '../../../../../core/machine/files/sha256';
+import { EntryIndex } from '../../../../../hub/web-data/entry-index';
 import { removeTempDirs, tempDir } from '../../../../support/processes';
 
 const ARCHIVES = path.resolve('test/support/fixtures/released');
@@ -147,6 +148,11 @@ function testRebuilding(this: Mocha.Suite): void {
         assert.deepEqual(await openCache(file).read(dumpReceived), received);
         assert.equal((await openCache(file).progress())?.lacksNotes, true);
       });
+
+  it("is filled from the log again, if it is a hub's index that lacks notes", async () => {
+    assert.equal((await new EntryIndex(unpackCache(BEFORE_REPLIES)).open()).cursor, undefined);
+    assert.equal((await new EntryIndex(unpackCache(WITH_REPLIES)).open()).cursor?.sequence, 24);
+  });
 
   it("stays readable until a full sync, if it lacks a project's entries", async () => {
     const file = unpackCache(BEFORE_NOTES);
