@@ -11,7 +11,7 @@ import { lazy } from '../base/lazy';
 import { createTextNumbering } from '../base/number-texts';
 import { toSingleLine } from '../model/entry/untrusted-text';
 import { AGENT_BLOCK_BEGIN, AGENT_BLOCK_END, isInstructionFile } from './base/agent-block';
-import { fillUndecodedLines } from './base/source-text';
+import { alignUndecodedLines } from './base/source-text';
 import type { Check, FileCheck, LineEdit, LineMatch, ScannedFile, WholeFileFinding } from './checks/check-kind';
 import { createIncrementalSearch, createPatternSearch, type PatternSearch } from './checks/pattern-search';
 import { getFileChecks, hasPatterns, refersToRule, type Rule } from './formats/model';
@@ -311,7 +311,7 @@ export function checkText(
   const isGenerated = lazy(() => isGeneratedCode(file));
   return compareScans(rules, scanText(rules, path, text, search, isGenerated), () =>
     previousTexts.map((version, index) =>
-      scanText(rules, previousPaths[index] ?? path, fillUndecodedLines(version, text), search, isGenerated),
+      scanText(rules, previousPaths[index] ?? path, alignUndecodedLines(version, text), search, isGenerated),
     ),
   );
 }
@@ -342,7 +342,7 @@ export function createIncrementalCheck(
       scanText(rules, versionPath, version, search, () => isGenerated);
     const { previousPaths = [] } = fileHistory;
     return compareScans(rules, scanVersion(text), () => {
-      const versions = previousTexts.map((version) => fillUndecodedLines(version, text));
+      const versions = previousTexts.map((version) => alignUndecodedLines(version, text));
       const key = [isGenerated, previousPaths.join('\0'), ...versions];
       if (key.length !== cache.key.length || key.some((part, index) => part !== cache.key[index]))
         cache = { key, scans: versions.map((version, index) => scanVersion(version, previousPaths[index])) };

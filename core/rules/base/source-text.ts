@@ -121,15 +121,16 @@ const LINE = /[^\r\n]+/g;
 const maskNonAscii = (line: string): string => line.replaceAll(/[^\0-\x7F]+/g, '\uFFFD');
 
 /**
- * Fills in the characters of a previous version that couldn't be decoded, from the current lines with the same ASCII
- * text. Otherwise, saving a file as UTF-8 would make the old violations on those lines new.
+ * Replaces each line of a previous version with the current line that has the same ASCII text, if one of the two has
+ * bytes that couldn't be decoded. Otherwise, saving a file as UTF-8 would make the old violations on those lines new.
  */
-export function fillUndecodedLines(previousText: string, currentText: string): string {
-  if (!previousText.includes('\uFFFD')) return previousText;
+export function alignUndecodedLines(previousText: string, currentText: string): string {
+  if (!previousText.includes('\uFFFD') && !currentText.includes('\uFFFD')) return previousText;
   const currentLines = new Set(currentText.match(LINE));
   const linesByMask = new Map([...currentLines].map((line) => [maskNonAscii(line), line]));
   return previousText.replaceAll(LINE, (line) => {
-    if (!line.includes('\uFFFD') || currentLines.has(line)) return line;
-    return linesByMask.get(maskNonAscii(line)) ?? line;
+    if (currentLines.has(line)) return line;
+    const currentLine = linesByMask.get(maskNonAscii(line)) ?? line;
+    return line.includes('\uFFFD') || currentLine.includes('\uFFFD') ? currentLine : line;
   });
 }
