@@ -2,6 +2,7 @@
 
 import path from 'node:path';
 import type { Command } from 'commander';
+import { parseDuration } from '../../core/base/duration';
 import { HubError } from '../../core/base/errors';
 import { shellQuote } from '../../core/base/shell-quote';
 import { pluralize, formatUtcTime } from '../../core/base/units';
@@ -26,7 +27,6 @@ import {
   isPersonName,
 } from '../../core/model/protocol/roles';
 import { CERTIFICATE_AUTHORITY } from '../../core/model/protocol/token';
-import { parseDuration } from '../config/cluster-config';
 import { addHubCommand, type HubCommandContext, type CommandRun, formatTable } from './command-helpers';
 import { requestHub, type HubFlags, addRemoteFlags } from './hub-request';
 import { parseInviteFile } from './invite-file';

@@ -2,8 +2,9 @@
 
 import fs from 'node:fs/promises';
 import type { Command } from 'commander';
+import { parsePeriodStart } from '../../core/base/duration';
 import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
-import { DAY_MS, pluralize } from '../../core/base/units';
+import { pluralize } from '../../core/base/units';
 import {
   REMAINING_COPIES_NOTICE,
   describeQuotingEntries,
@@ -31,12 +32,12 @@ import { requestHub, type HubFlags, addRemoteFlags } from './hub-request';
 type MarkFlags = HubFlags<'in' | 'reason' | 'project' | 'person' | 'since'>;
 
 /**
- * Parses a number of days (`7d`), a date or a timestamp.
+ * Parses a period (`7d`), a date or a timestamp.
  * @throws HubError `usage`
  */
 function parseSince(text: string): string {
-  const days = /^(\d{1,4})d$/.exec(text)?.[1];
-  if (days !== undefined) return new Date(Date.now() - Number(days) * DAY_MS).toISOString();
+  const periodStart = parsePeriodStart(text, new Date());
+  if (periodStart !== undefined) return periodStart.toISOString();
   const time = /^\d{4}-\d{2}-\d{2}$/.test(text) ? `${text}T00:00:00Z` : text;
   if (isTimestamp(time)) return time;
   const requirement = '--since must be a time such as 2026-01-31, 2026-01-31T09:30:00Z or 7d';

@@ -1,6 +1,7 @@
 /** Validates the cluster flags and builds a node's cluster configuration. */
 
 import path from 'node:path';
+import { parseDuration } from '../../core/base/duration';
 import { HubError } from '../../core/base/errors';
 import { readSmallFile } from '../../core/machine/files/regular-file';
 import { isLoopbackHost, parseHubAddress } from '../../core/model/protocol/hub-address';
@@ -17,20 +18,8 @@ export const MAX_NODES = 7;
 const DEFAULT_KEEP_ENTRIES = 1_000;
 
 const MIN_SECRET_CHARACTERS = 32;
-const UNIT_MS = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 } as const;
-
-export function parseDuration(text: string, flag: string): number {
-  const [, digits, unit] = /^([1-9]\d{0,5})([smhd])$/.exec(text) ?? [];
-  if (digits !== undefined && unit !== undefined) return Number(digits) * UNIT_MS[unit as keyof typeof UNIT_MS];
-  throw new HubError('usage', `${flag} must be a duration such as 30s, 10m, 1h or 7d, not "${text}".`);
-}
 
 export const parseMaxAuthAge = (text = '10m'): number => parseDuration(text, '--max-auth-age');
-
-export function formatDuration(ms: number): string {
-  const unit = (['h', 'm'] as const).find((candidate) => ms % UNIT_MS[candidate] === 0) ?? 's';
-  return `${ms / UNIT_MS[unit]}${unit}`;
-}
 
 function readClusterSecret(file: string): string {
   const secret = readSmallFile(file).trim();

@@ -2,13 +2,13 @@
 
 import path from 'node:path';
 import { decodeTextFile } from '../../core/base/decode';
+import { parseDuration } from '../../core/base/duration';
 import { HubError } from '../../core/base/errors';
 import { readSmallFileBytes } from '../../core/machine/files/regular-file';
 import { requireIssuerUrl } from '../../core/machine/openid-provider';
 import { SSO_CALLBACK_PATH } from '../../core/model/protocol/browser-sign-in';
 import { DEFAULT_REDIRECT_URI, isLoopbackRedirect, type OpenIdClient } from '../../core/model/protocol/sign-in';
 import { WEB_UI_HOST } from '../../core/model/protocol/web-api';
-import { parseDuration } from './cluster-config';
 
 export type SsoFlags = Readonly<
   Partial<

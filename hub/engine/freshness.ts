@@ -6,8 +6,8 @@
  * that. The cause of a missing confirmation doesn't matter.
  */
 
+import { formatDuration } from '../../core/base/duration';
 import { HubError } from '../../core/base/errors';
-import { formatDuration } from '../config/cluster-config';
 
 /**
  * How far a node may fall behind before it is considered stalled. The limit is generous, because a busy node is always
