@@ -1,5 +1,6 @@
 /** Fits rows to a terminal and colors them. Piped output is left as it is. */
 
+import { styleText } from 'node:util';
 import { eastAsianWidth } from 'get-east-asian-width';
 import type { ProgramIo } from '../../core/base/program-io';
 
@@ -28,8 +29,7 @@ export function fitToWidth(text: string, width: number): string {
   return `${fittedText.trimEnd()}…`;
 }
 
-const COLOR_CODES = { bold: '1', dim: '2', italic: '3', yellow: '33', cyan: '36' } as const;
-export type Color = keyof typeof COLOR_CODES;
+export type Color = 'bold' | 'dim' | 'italic' | 'red' | 'yellow' | 'cyan';
 const DEFAULT_WIDTH = 80;
 
 /** The number of rows after which a list in a terminal stops: a screenful or two. */
@@ -51,8 +51,11 @@ export function getTerminalStyle(io: Pick<ProgramIo, 'env' | 'stdoutIsTty' | 'st
   return { width, useColor: NO_COLOR === '' && TERM !== 'dumb' };
 }
 
-export const paint = (text: string, color: Color | undefined, { useColor }: TerminalStyle): string =>
-  useColor && color !== undefined && text !== '' ? `\u001B[${COLOR_CODES[color]}m${text}\u001B[0m` : text;
+export function paint(text: string, color: Color | undefined, { useColor }: Pick<TerminalStyle, 'useColor'>): string {
+  if (!useColor || color === undefined || text === '') return text;
+  // The caller has decided, from its own streams and environment.
+  return styleText(color, text, { validateStream: false });
+}
 
 /** Joins escaped parts into a line, and cuts off what doesn't fit. */
 export function formatRow(parts: readonly RowPart[], style: TerminalStyle): string {

@@ -9,6 +9,7 @@ import { describeCommit, getCommitSubject } from '../../../core/rules/checks/com
 import { type BranchCommit, compareLocations, type FileViolation } from '../../../core/rules/evaluate-change';
 import type { Rule, RuleProblem, RuleSeverity } from '../../../core/rules/formats/model';
 import { defuseLogCommands } from '../../common/log-commands';
+import { paint } from '../../common/terminal-style';
 import { measureWidth } from '../../common/terminal-style';
 import { listHiddenCommitNotices, listWeakeningNotices, summarizeWeakenings } from './weakening-report';
 
@@ -50,7 +51,7 @@ const PRE_COMMIT_ADVICE = `A pre-commit hook can't see the message, so skip the 
 const UNSTAGE_ADVICE = 'To leave a file out of the commit, run "git reset -- <file>".';
 const WHOLE_FILES_NOTICE = 'A check of whole files skips any rules about changes and commits.';
 /** The ANSI codes of the text styles. */
-const COLORS = { error: 31, warning: 33, notice: 36, dim: 2 };
+const COLORS = { error: 'red', warning: 'yellow', notice: 'cyan', dim: 'dim' } as const;
 
 function describeIgnore({
   state,
@@ -232,8 +233,7 @@ function formatDiagnostic(
   { rebasePath, useColor }: CheckReportStyle,
 ): string {
   const { level, message, violation } = diagnostic;
-  const colorize = (name: keyof typeof COLORS, text: string): string =>
-    useColor ? `\u001B[${COLORS[name]}m${text}\u001B[0m` : text;
+  const colorize = (name: keyof typeof COLORS, text: string): string => paint(text, COLORS[name], { useColor });
   const sanitize = (text: string): string => defuseLogCommands(escapeLine(text));
   const heading = `${sanitize(formatLocation(diagnostic, rebasePath))}  ${colorize(level, level)}  ${sanitize(message)}`;
   if (violation === undefined) return `${heading}\n`;

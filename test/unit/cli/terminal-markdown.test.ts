@@ -146,7 +146,7 @@ describe('Markdown in a terminal', () => {
     fc.assert(
       fc.property(textOf([...PIECES.slice(0, 16), ...controls, ...marks]), styles, (text, style) => {
         const output = [...renderTerminalMarkdown(text, style), ...renderTerminalTitle(text, style)].join('\n');
-        const colors = style.useColor ? ['0', '1', '2', '3', '36'].map((code) => `\u001B[${code}m`) : [];
+        const colors = style.useColor ? ['1', '2', '3', '22', '23', '36', '39'].map((code) => `\u001B[${code}m`) : [];
         assert.doesNotMatch(
           colors.reduce((rest, color) => rest.replaceAll(color, ''), output),
           /[^\n\t\P{Cc}]|\p{Cf}/u,
