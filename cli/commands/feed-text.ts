@@ -20,7 +20,6 @@ import { buildEntryLink, type LinkedHub } from '../../core/model/protocol/entry-
 import { extractSummary } from '../../core/reading/search/excerpts';
 import { splitWholeSentences } from '../../core/reading/search/first-sentence';
 import { getOriginBeside, type ReceivedView } from '../../core/reading/view/entry-view';
-import { formatProperties } from '../../core/reading/view/properties';
 import { findRetirementReason } from '../../core/reading/view/retirement-reason';
 import { WEEKDAYS } from '../common/parse-since';
 import { fitToWidth, formatRow, measureWidth, type TerminalStyle, wrapBelowRow } from '../common/terminal-style';
@@ -149,11 +148,10 @@ function formatItems(
       style,
     );
 
-    const details = formatProperties(item.properties);
     const reason = findRetirementReason(item);
-    if (reason !== undefined) details.push(`Reason: ${reason}`);
+    if (reason === undefined) return line;
     const indent = ' '.repeat(name.length);
-    return line + details.map((text) => formatRow([[fitToWidth(indent + text, style.width), 'dim']], style)).join('');
+    return line + formatRow([[fitToWidth(`${indent}Reason: ${reason}`, style.width), 'dim']], style);
   };
 
   return rows.map((row) => ({ item: row.item, text: formatItem(row) }));
@@ -215,7 +213,6 @@ export function formatFeedDigest(
     const details = [
       quoteForChat(toPlainTitle(item.title)),
       ...listCredits(item).map(quoteForChat),
-      ...formatProperties(item.properties).map(quoteForChat),
       `\`ctx show ${item.number}\``,
     ];
     if (hub.webAddress !== undefined) details.push(buildEntryLink(hub, item.number, item.first_id));

@@ -120,11 +120,7 @@ Set share = true to share it with other projects, but only if the user asked you
 const textFieldSchema = z.string().max(100_000).optional();
 
 function toTextSchema(field: InputRow): z.ZodType {
-  const schema = isListField(field) ? z.array(z.string().max(1_000)).max(100).optional() : textFieldSchema;
-  if (field.role !== 'property') return schema;
-  // The tool's description explains the other fields.
-  const helps = Object.entries(field.types).map(([type, { help }]) => `${type}: ${help}`);
-  return schema.describe(helps.join('; '));
+  return isListField(field) ? z.array(z.string().max(1_000)).max(100).optional() : textFieldSchema;
 }
 
 const CUSTOM_FIELDS_INPUT = {

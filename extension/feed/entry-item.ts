@@ -12,7 +12,6 @@ import { escapeLine, toPlainTitle, toSingleLine } from '../../core/model/entry/u
 import { capitalize } from '../../core/model/fields/labels';
 import { formatLabeledTitle } from '../../core/reading/code-links/link-text';
 import type { ReceivedView } from '../../core/reading/view/entry-view';
-import { formatProperties } from '../../core/reading/view/properties';
 import { findRetirementReason } from '../../core/reading/view/retirement-reason';
 import { getBadgeUri } from '../common/row-badges';
 import { toStableCommand } from '../common/stable-command';
@@ -182,7 +181,6 @@ export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, isIn
   const details = labels.filter((label) => !repeatsCaveat(label));
   if (reason !== undefined) details.unshift(reason);
   if (isInFeed && caveat === undefined && entry.edited !== undefined) details.push('updated');
-  details.push(...formatProperties(entry.properties));
 
   const authors = namesProject ? listCredits({ ...entry, edited: undefined }) : [];
   const source = namesProject ? [escapeLine(origin), ...authors] : [];

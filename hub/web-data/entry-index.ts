@@ -73,7 +73,6 @@ import { describeWeakMatch } from '../../core/reading/search/weak-match';
 import { pickLifecycleFields, toReleasedText } from '../../core/reading/view/entry-json';
 import { createEntryTest, type EntryQuery, type MixedQuery } from '../../core/reading/view/entry-query';
 import type { ReceivedView, EntryView } from '../../core/reading/view/entry-view';
-import { formatProperties } from '../../core/reading/view/properties';
 import { findRetirementReason } from '../../core/reading/view/retirement-reason';
 import { toLinkedParts, toPageHistory, toPageNotes, toWarningRows } from './entry-reports';
 import { countGuides, toGuideRows } from './guide-rows';
@@ -242,9 +241,7 @@ function createRowBuilder(
     const hit = hits.find((candidate) => candidate.entry === version);
     const isRelated = hit?.via === 'meaning';
     const excerpts = hit && findExcerpts(hit, hits.indexOf(hit));
-    const summarize = (): string =>
-      [...formatProperties(entry.properties), extractSummary(content)].filter(Boolean).join(' · ');
-    const [first = '', second] = excerpts === undefined ? [summarize()] : toBriefLines(excerpts);
+    const [first = '', second] = excerpts === undefined ? [extractSummary(content)] : toBriefLines(excerpts);
     const warnings = toWarningRows(view.sql, entry, view.reader);
     const corrections = listCorrections(hit === undefined ? [] : [hit]);
 

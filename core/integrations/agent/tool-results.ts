@@ -31,7 +31,6 @@ import { isGuideHit } from '../../reading/search/guide-hits';
 import type { Hit } from '../../reading/search/rank';
 import { describeWeakMatch } from '../../reading/search/weak-match';
 import type { RuleProvenance } from '../../reading/view/entry-view';
-import { formatProperties, type Properties } from '../../reading/view/properties';
 import { toCodeSpan } from '../../rules/base/inline-markdown';
 import type { PacketEntry } from './context-packet';
 import { formatFullGuide, formatGuideSummary, type RequestedGuide } from './guide-results';
@@ -42,7 +41,6 @@ interface ResultEntry extends PacketEntry {
   /** The section that was asked for. */
   readonly heading?: string | undefined;
   readonly label?: string | undefined;
-  readonly properties?: Properties | undefined;
   readonly replaced_for?: readonly { readonly project: string; readonly date: string }[] | undefined;
 }
 
@@ -132,7 +130,7 @@ function formatSummary(
   if (replaced_for !== undefined) fields.push(formatReplacedBy(replaced_for));
 
   const label = entry.label === undefined || name.endsWith(entry.label) ? '' : `${entry.label}: `;
-  const lines = [label + toTitleLine(title), ...formatProperties(entry.properties), ...excerpts].filter(Boolean);
+  const lines = [label + toTitleLine(title), ...excerpts].filter(Boolean);
 
   const shareNote = getShareNote(entry, RELEASED_WORDING);
   const notes = [...getStageNotes(entry, RELEASED_WORDING)];

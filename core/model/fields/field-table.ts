@@ -32,14 +32,10 @@ interface ExplanationField {
   readonly question?: string;
 }
 
-/**
- * A short text that describes the entry instead of explaining it. Summaries leave it out.
- * - A `property` is shown beside the entry in feeds, in JSON and to agents. See `core/reading/view/properties.ts`.
- * - `metadata` is what ctx also sets and removes in an existing entry.
- */
+/** A short text that describes the entry instead of explaining it. Summaries leave it out. */
 interface DescriptionField {
   readonly input: 'text';
-  readonly role: 'property' | 'metadata';
+  readonly role: 'metadata';
   readonly types: Types<TypeName>;
   readonly adr: 'section' | 'none';
   /** Set if its option can be repeated, and JSON and MCP take an array. See {@link joinList}. */
@@ -209,7 +205,6 @@ const toNames = (rows: readonly Row[]): string[] => rows.map(({ name }) => name)
 
 export const FIELD_NAMES: readonly string[] = toNames(ROWS);
 export const METADATA_FIELD_NAMES = toNames(ROWS.filter(({ role }) => role === 'metadata')) as MetadataFieldName[];
-export const PROPERTY_NAMES: readonly string[] = toNames(ROWS.filter(({ role }) => role === 'property'));
 
 /** The fields that a user or an agent can give to a new entry of some type. */
 export const INPUT_FIELDS: readonly InputRow[] = ROWS.filter((row) => row.input !== 'none');
@@ -245,7 +240,7 @@ export const listAskedFields = (type: TypeName): string[] =>
   toNames(INPUT_FIELDS.filter((field) => 'question' in field && type in field.types));
 
 const BOOKKEEPING_NAMES: ReadonlySet<string> = new Set(
-  toNames(ROWS.filter(({ role }) => role === 'property' || role === 'metadata' || role === 'written')),
+  toNames(ROWS.filter(({ role }) => role === 'metadata' || role === 'written')),
 );
 
 /**

@@ -25,7 +25,6 @@ import { parseRecordContent } from '../../model/fields/record-content';
 import type { DeclaredStage } from '../../model/fields/status';
 import { decideStage, type StageFacts } from '../../model/lifecycle/decide-stage';
 import { type Replacement, type Lifecycle, type Version, toProjectReplacements } from '../../model/lifecycle/lifecycle';
-import { type Properties, readProperties } from './properties';
 import { describeStatus } from './status-remarks';
 
 export interface RuleProvenance {
@@ -77,8 +76,6 @@ export interface EntryView extends FileEntry, LifecycleFields, ShareFields {
   readonly name?: string | undefined;
   readonly kind: EntryKind;
   readonly stage: Stage;
-  /** Absent if it has none. */
-  readonly properties?: Properties | undefined;
   /** When the entry was written (RFC 3339, in UTC), if anything tells. */
   readonly createdAt: string | undefined;
   /** Absent unless the entry was shared, merged or replaced after its project's first import. */
@@ -320,7 +317,6 @@ export function buildEntryView(facts: FileFacts | VersionFacts): EntryView {
     stage,
     ...(held && { held }),
     ...(reason === 'merged, but held back' && { draft: undefined }),
-    properties: readProperties(entry.content),
     ...describeRecord(entry),
     ...describeStatus({ ...entry, stage }, lifecycle.replacements),
     ...(isProjectArchived === true && !isRuleInEffect && { archived: true as const }),

@@ -1,6 +1,6 @@
 /**
- * Follows "Add a field" in CONTRIBUTING.md. The table has no row for some kinds of field, such as a property, so this
- * adds them to a copy of the build, and checks that a row alone takes a field to every output.
+ * Follows "Add a field" in CONTRIBUTING.md. The table has no row for some kinds of field, such as a list of texts, so this
+ * adds them to a copy of the build, and checks that a row alone takes a field from each input to its readers.
  */
 
 import assert from 'node:assert/strict';
@@ -10,12 +10,11 @@ import { startAgent } from '../../../support/agent-client';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { CTX, hasGit, removeTempDirs, tempDir } from '../../../support/processes';
 import { type Folder, joinTeam, startProject } from '../../../support/team';
-import { requestPage, SIGN_IN_WAYS } from '../../../support/web-ui-client';
 
 const types = { decision: { help: 'For a decision' }, task: { help: 'For a task' } };
 const ROWS = {
-  tracker: { input: 'text', role: 'property', types, adr: 'section' },
-  squads: { input: 'text', role: 'property', types, adr: 'none', isList: true },
+  tracker: { input: 'text', role: 'metadata', types, adr: 'section' },
+  squads: { input: 'text', role: 'metadata', types, adr: 'none', isList: true },
   hazard: { input: 'text', role: 'explanation', types: { decision: types.decision }, adr: 'section' },
 };
 
@@ -26,7 +25,7 @@ const LAST_ROW = /"copied from": ?\{/;
 function copyBuildWithRows(): string {
   const dist = path.join(tempDir(), 'dist');
   fs.cpSync(path.dirname(CTX), dist, { recursive: true, filter: (file) => !/\.map$|onnx/.test(path.basename(file)) });
-  for (const name of ['commands.js', 'mcp.js', 'hub.js', 'page-index.js']) {
+  for (const name of ['commands.js', 'mcp.js', 'hub.js']) {
     const code = fs.readFileSync(path.join(dist, name), 'utf8');
     assert.match(code, LAST_ROW, name);
     fs.writeFileSync(path.join(dist, name), code.replace(LAST_ROW, `...${JSON.stringify(ROWS)}, $&`));
@@ -35,16 +34,11 @@ function copyBuildWithRows(): string {
 }
 
 describe('a field that has only a row in the table (needs Git)', () => {
-  const LABELS = ['Tracker: PAY-1', 'Squads: Web, Ops', 'Tracker: PAY-2', 'Tracker: PAY-3'];
   let program: string;
   let hub: HubProcess;
   let shop: Folder;
   let reader: Folder;
   let adrMessages: string;
-
-  function assertLabels(text: string): void {
-    for (const label of LABELS) assert.ok(text.includes(label), `${label} is missing from:\n${text}`);
-  }
 
   before(async function () {
     if (!hasGit) this.skip();
@@ -83,36 +77,14 @@ describe('a field that has only a row in the table (needs Git)', () => {
     assert.match(adrMessages, /Left out "squads"/);
   });
 
-  it("is in another project's feed and digest", async () => {
-    assertLabels(await reader.print('feed', '--since', '1d'));
-    assertLabels(await reader.print('feed', '--since', '1d', '--markdown'));
+  it('is in the text that another project gets', async () => {
+    assert.match(await reader.print('show', '1'), /Tracker\W+PAY-1\s+\W*Squads\W+Web, Ops/);
   });
 
-  it('is in JSON', async () => {
-    for (const [folder, ...args] of [
-      [shop, 'list'],
-      [reader, 'list'],
-      [reader, 'feed', '--since', '1d'],
-    ] as const) {
-      const { entries } = await folder.json<{ entries: { title: string; properties?: object }[] }>(...args);
-      assert.deepEqual(Object.fromEntries(entries.map(({ title, properties }) => [title, properties])), {
-        'Queue jobs': { tracker: 'PAY-1', squads: 'Web, Ops' },
-        'Queue mail': { tracker: 'PAY-2' },
-        'Queue events': { tracker: 'PAY-3' },
-      });
-    }
-  });
-
-  it("is in the web UI's timeline", async () => {
-    const [cookie = ''] = await SIGN_IN_WAYS.admin(hub, 1);
-    assertLabels((await requestPage(hub.address, '/v1/entries', { cookie })).text);
-  });
-
-  it('is read and written by an agent', async () => {
+  it('is written by an agent', async () => {
     const command = [process.execPath, program];
     const agent = await startAgent({ dir: reader.cwd, env: reader.env }, undefined, { command });
     try {
-      assertLabels(await agent.call('search_team_knowledge', { query: 'queue' }));
       const entry = { type: 'task', title: 'Bill', tracker: 'PAY-4', squads: ['Web', 'Ops'] };
       const file = /^Written to (.*?):\d+ as /.exec(await agent.call('add_team_entry', entry))?.[1] ?? '';
       const text = fs.readFileSync(file, 'utf8');
