@@ -1,5 +1,5 @@
 # Prometheus alert rules for hubs that are scraped as the job "ctx-hub" (docs/hosting/running-a-hub.md). The delays outlast
-# a leader election and a node's restart, so a rolling upgrade is quiet. Each runbook is a page of the ctx Hub manual.
+# a leader election and a node's restart. Each runbook is a page of the ctx Hub manual.
 groups:
   - name: ctx-hub
     rules:

@@ -14,7 +14,6 @@ import { addMirrorCommand } from './commands/mirror';
 import { addMoveCommand } from './commands/move-to-postgres';
 import { addPeerCommands } from './commands/peer';
 import { addPeopleCommands } from './commands/people';
-import { addPrepareRollbackCommand } from './commands/prepare-rollback';
 import { addMarkCommands } from './commands/redact-and-hide';
 import { addRepairCommands } from './commands/repair';
 import { addRestoreCommand } from './commands/restore';
@@ -42,7 +41,7 @@ const GROUPS: CommandGroups = {
   'Sign-in': ['address', 'link', 'unlink', 'identity'],
   Moderation: ['hide', 'unhide', 'redact'],
   Data: ['backup', 'restore', 'verify', 'repair', 'import', 'move'],
-  Cluster: ['peer', 'stepdown', 'prepare-rollback', 'recover', 'rejected'],
+  Cluster: ['peer', 'stepdown', 'recover', 'rejected'],
 };
 const COMMANDS: readonly ((hub: Command, context: HubCommandContext) => void)[] = [
   addStartCommand,
@@ -62,7 +61,6 @@ const COMMANDS: readonly ((hub: Command, context: HubCommandContext) => void)[] 
   addMoveCommand,
   addHubImportCommand,
   addPeerCommands,
-  addPrepareRollbackCommand,
   addRejectedCommand,
 ];
 

@@ -14,7 +14,6 @@ import { sha256Hex } from '../../core/machine/files/sha256';
 import type { ClusterConfig } from '../config/cluster-config';
 import type { Disk } from '../data-dir/disk';
 import { addTls, type HubKey } from '../network/tls-certificate';
-import { COMMAND_VERSION } from '../state/commands';
 import { type Member, type NodeInfo, parseNodeInfo } from './member-status';
 import type { PeerIdentity } from './peers/handshake';
 import { PeerLink } from './peers/peer-link';
@@ -41,6 +40,8 @@ export interface JoinOptions {
   readonly bootstrapView?: BootstrapView;
   readonly crash: (error: unknown) => void;
   readonly signal: AbortSignal;
+  /** Lets a test run a node as another version. */
+  readonly commandVersion?: number;
 }
 
 type FormingNode = Extract<NodeInfo, { state: 'forming' }>;
@@ -96,14 +97,22 @@ function planBootstrap(info: FormingNode, peerInfos: readonly NodeInfo[]): Boots
 
 const toPeerIdentity = ({ uid, address }: FormingNode): PeerIdentity => ({ cluster: '', node: 0, uid, address });
 
-export async function bootstrapCluster({ config, signal, warn, bootstrapView }: JoinOptions, info: FormingNode) {
+export async function bootstrapCluster(options: JoinOptions, info: FormingNode) {
+  const { config, signal, warn, bootstrapView, commandVersion } = options;
   const { secret } = config;
   const identity = toPeerIdentity(info);
   const links = info.peers
     .filter((peer) => peer !== info.address)
     .map(
       (peer) =>
-        new PeerLink({ address: peer, channel: 'bulk', secret, identity, findRejectionReason: () => undefined }),
+        new PeerLink({
+          address: peer,
+          channel: 'bulk',
+          secret,
+          identity,
+          commandVersion,
+          findRejectionReason: () => undefined,
+        }),
     );
 
   let lastMessage = '';
@@ -145,7 +154,7 @@ export async function openBootstrapServer(options: JoinOptions, info: FormingNod
   const peerServer = new PeerServer({
     secret: config.secret,
     identity: toPeerIdentity(info),
-    commandVersion: COMMAND_VERSION,
+    commandVersion: options.commandVersion,
     warn,
     crash,
     getTrust: () => key.trust,

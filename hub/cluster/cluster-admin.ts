@@ -151,14 +151,13 @@ export class ClusterAdmin {
     });
     try {
       const deadline = performance.now() + INFO_TIMEOUT_MS * 3;
-      while (!link.isOpen && performance.now() < deadline) await delay(POLL_MS);
+      while (!link.isOpen && link.otherVersion === undefined && performance.now() < deadline) await delay(POLL_MS);
+      if (link.otherVersion !== undefined)
+        throw new HubError('unsupported_version', `Cannot add ${address}: ${link.downReason}. Nothing was changed.`);
       if (!link.isOpen) {
         const message = `No node answers at ${address}: ${link.downReason ?? 'it stopped responding'}. Start the node with --peers and --cluster-secret-file first.`;
         throw new HubError('unreachable', message);
       }
-      const versionProblem = this.directory.findVersionProblem(address, link.peerVersion ?? 1);
-      if (versionProblem !== undefined)
-        throw new HubError('unsupported_version', `The node at ${versionProblem}. Nothing was changed.`);
       const info = parseNodeInfo((await link.request('info', {}, [], INFO_TIMEOUT_MS)).head);
       if (info.address !== address) {
         throw createInvalidError(

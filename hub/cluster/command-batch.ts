@@ -16,7 +16,6 @@ import {
   COMMAND_VERSION,
   type CommandResult,
   commandSchema,
-  getCommandVersion,
   resultSchema,
 } from '../state/commands';
 
@@ -35,8 +34,6 @@ const batchSchema = z.object({
 const LINE_FEED = Uint8Array.of(LF);
 
 export function encodeBatch({ receivedAt, commands }: CommandBatch): Uint8Array {
-  // Use the lowest version that supports these commands, so older nodes can decode the batch.
-  const version = Math.max(...commands.map(getCommandVersion));
   const contents: Uint8Array[] = [];
   const extractContent = (entry: AcceptedEntry): object => {
     contents.push(LINE_FEED, entry.content);
@@ -46,7 +43,7 @@ export function encodeBatch({ receivedAt, commands }: CommandBatch): Uint8Array 
     command.kind === 'publish' ? { ...command, entries: command.entries.map(extractContent) } : command,
   );
   return Buffer.concat([
-    Buffer.from(JSON.stringify({ v: version, at: receivedAt, commands: strippedCommands })),
+    Buffer.from(JSON.stringify({ v: COMMAND_VERSION, at: receivedAt, commands: strippedCommands })),
     ...contents,
   ]);
 }

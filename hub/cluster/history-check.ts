@@ -46,11 +46,11 @@ export class HistoryCheck {
   }
 
   private async differs(local: MemberInfo, peer: MemberInfo): Promise<boolean> {
-    if (local.history === undefined || peer.history === undefined || peer.applied === 0) return false;
+    if (peer.applied === 0) return false;
 
     // A leader has every entry that was committed in its term or before.
     const isLaterLeader = peer.role === 'leader' && peer.term >= local.history.term;
-    if (isLaterLeader && peer.last !== undefined && peer.last.index < local.applied) return true;
+    if (isLaterLeader && peer.last.index < local.applied) return true;
 
     if (peer.applied <= local.applied) {
       const term = this.replica.termAt(peer.applied);
@@ -70,7 +70,7 @@ export class HistoryCheck {
 
 /** Lists the nodes whose history differs from this node's, whichever side has noticed. */
 export function listDifferingNodes(node: MemberInfo, infos: readonly MemberInfo[]): readonly MemberInfo[] {
-  const hasNoticed = (a: MemberInfo, b: MemberInfo): boolean => a.history?.differs_from.includes(b.node) === true;
+  const hasNoticed = (a: MemberInfo, b: MemberInfo): boolean => a.history.differs_from.includes(b.node);
   return infos.filter((other) => hasNoticed(node, other) || hasNoticed(other, node));
 }
 

@@ -2,11 +2,9 @@
 
 import { EventEmitter } from 'node:events';
 import { HubError } from '../../core/base/errors';
-import type { RunningNode } from '../engine/node-versions';
-import { describeRestrictions } from '../state/commands';
 import { type MemberResponse, type Member, type MemberInfo, parseNodeInfo } from './member-status';
 import { encodeMessage, type Frame, isBulk } from './peers/frame';
-import type { PeerChannel, PeerIdentity } from './peers/handshake';
+import type { NodeVersion, PeerChannel, PeerIdentity } from './peers/handshake';
 import { PeerLink } from './peers/peer-link';
 import { type Message, NO_NODE } from './raft/message';
 
@@ -53,15 +51,11 @@ export class MemberDirectory extends EventEmitter<DirectoryEvents> {
   private newcomers: readonly Member[] = [];
   private isClosed = false;
   private readonly connections = new Map<number, Connections>();
-  /** The command version that each member last reported, even if that member's connection was then rejected. */
-  private readonly versions = new Map<number, number>();
 
-  /** @param getRequiredVersion the oldest command version that enforces the restrictions on the cluster's tokens */
   constructor(
     private readonly node: JoinedNode,
     readonly secret: string,
     readonly commandVersion: number,
-    private readonly getRequiredVersion: () => number,
   ) {
     super();
     this.identity = node.identity;
@@ -102,7 +96,6 @@ export class MemberDirectory extends EventEmitter<DirectoryEvents> {
       control.close();
       bulk.close();
       this.connections.delete(id);
-      this.versions.delete(id);
     }
     for (const member of members) {
       if (this.connections.has(member.id) || member.id === this.identity.node) continue;
@@ -120,7 +113,7 @@ export class MemberDirectory extends EventEmitter<DirectoryEvents> {
       secret,
       identity,
       commandVersion,
-      findRejectionReason: (peer, version) => {
+      findRejectionReason: (peer) => {
         if (peer.cluster === identity.cluster && peer.node !== id) {
           return `node ${peer.node} is running at that address; check for swapped data directories or addresses`;
         }
@@ -129,10 +122,7 @@ export class MemberDirectory extends EventEmitter<DirectoryEvents> {
         if (peer.cluster !== '' && peer.cluster !== identity.cluster) {
           return `it belongs to another cluster (${peer.cluster})`;
         }
-        // Record the version only for cluster members, because a ctx 0.1.0 node doesn't report its version until it has
-        // joined the cluster.
-        if (peer.cluster !== '') this.versions.set(id, version);
-        return this.findVersionProblem(address, version);
+        return undefined;
       },
       onRefusedBy: (peer) => {
         // A data directory keeps its UID and changes its cluster only in a recovery.
@@ -206,7 +196,7 @@ export class MemberDirectory extends EventEmitter<DirectoryEvents> {
   }
 
   /** @returns the reason to reject a peer's connection, or undefined to accept it */
-  findRejectionReason(peer: PeerIdentity, commandVersion: number): string | undefined {
+  findRejectionReason(peer: PeerIdentity): string | undefined {
     const { cluster } = this.identity;
     // A node that hasn't joined any cluster yet is allowed to connect, so that it can discover this cluster.
     if (peer.cluster === '') return undefined;
@@ -216,42 +206,16 @@ export class MemberDirectory extends EventEmitter<DirectoryEvents> {
     }
     const member = this.members.find(({ id }) => id === peer.node);
     if (member !== undefined && member.uid !== peer.uid) return `node ${peer.node} has a different data directory`;
-    return this.findVersionProblem(peer.address, commandVersion);
+    return undefined;
   }
 
-  /**
-   * Excludes nodes that are too old to enforce token restrictions. Without a connection, such a node receives no tokens
-   * in snapshots, can't write, and rejects all clients after `--max-auth-age`.
-   * @returns the reason for the exclusion, or undefined if the version is recent enough
-   */
-  findVersionProblem(address: string, commandVersion: number): string | undefined {
-    const requiredVersion = this.getRequiredVersion();
-    if (requiredVersion === 1 || commandVersion >= requiredVersion) return undefined;
-    return `${address} must be upgraded: its ctx version is too old for the cluster's ${describeRestrictions(requiredVersion)}`;
-  }
-
-  /** Returns a message for each member that is excluded because its last reported version is too old. */
-  listVersionProblems(): readonly string[] {
-    const problems: string[] = [];
-    for (const { id, address } of this.listOtherMembers()) {
-      const version = this.versions.get(id) ?? this.commandVersion;
-      if (version >= this.commandVersion) continue;
-      const problem = this.findVersionProblem(address, version);
-      if (problem !== undefined) problems.push(problem);
+  /** Lists the members that this node doesn't talk to, because they run another version. */
+  listOtherVersions(): readonly NodeVersion[] {
+    const nodes: NodeVersion[] = [];
+    for (const { member, bulk } of this.connections.values()) {
+      if (bulk.otherVersion !== undefined) nodes.push({ address: member.address, commandVersion: bulk.otherVersion });
     }
-    return problems;
-  }
-
-  /**
-   * Returns each member's command version. For an offline member, this is the last version it reported, or the minimum
-   * allowed version if it never reported one.
-   */
-  listRunningNodes(): readonly RunningNode[] {
-    return this.listMembers().map(({ id, uid, address }) => {
-      const commandVersion = id === this.identity.node ? this.commandVersion : this.versions.get(id);
-      if (commandVersion !== undefined) return { id: uid, address, commandVersion };
-      return { id: uid, address, commandVersion: this.getRequiredVersion(), isUnknown: true };
-    });
+    return nodes;
   }
 
   requestMembers(localInfo: MemberInfo): Promise<readonly MemberResponse[]> {
@@ -272,17 +236,18 @@ export class MemberDirectory extends EventEmitter<DirectoryEvents> {
     const startMs = performance.now();
     try {
       const info = parseNodeInfo((await this.request(id, 'info', {}, [], INFO_TIMEOUT_MS)).head);
-      const isOlder = (this.versions.get(id) ?? this.commandVersion) < this.commandVersion;
       if (info.state === 'member') {
-        const clockOffsetMs = info.time_ms === undefined ? undefined : info.time_ms - Date.now();
-        return { id, address, info, isOlder, clockOffsetMs, roundTripMs: performance.now() - startMs };
+        const clockOffsetMs = info.time_ms - Date.now();
+        return { id, address, info, clockOffsetMs, roundTripMs: performance.now() - startMs };
       }
       const hasSameUid = info.uid === uid;
       const problem = hasSameUid ? 'it is about to join the cluster' : 'it lost its data; remove it and add it again';
       return { id, address, problem };
     } catch (error) {
       if (!(error instanceof HubError)) throw error;
-      return { id, address, problem: this.connections.get(id)?.bulk.downReason ?? error.message };
+      const link = this.connections.get(id)?.bulk;
+      const hasOtherVersion = link?.otherVersion !== undefined;
+      return { id, address, problem: link?.downReason ?? error.message, hasOtherVersion };
     }
   }
 }

@@ -37,19 +37,21 @@ const memberInfoSchema = z.object({
   free_bytes: z.number(),
   sync_ms: z.number(),
   write_fault: z.string().optional(),
-  // Versions before 0.12.0 don't send the next four fields.
   /** The end of the node's Raft log, including entries that aren't durable yet. */
-  last: z.object({ term: z.int(), index: z.int() }).optional(),
+  last: z.object({ term: z.int(), index: z.int() }),
   /** Whether the node lacks what was committed a moment ago. */
-  stalled: z.boolean().optional(),
+  stalled: z.boolean(),
   /** The node's wall clock, in milliseconds. */
-  time_ms: z.number().optional(),
+  time_ms: z.number(),
   /** The number of entries in `entries.jsonl.rejected` that the log doesn't have. */
   rejected: z.int().optional(),
-  /** What the node has applied, so that others can compare. Versions before 0.13.0 don't send this field. */
-  history: z
-    .object({ term: z.int(), digest: z.string(), access: z.string(), differs_from: z.array(z.int()).readonly() })
-    .optional(),
+  /** What the node has applied, so that others can compare. */
+  history: z.object({
+    term: z.int(),
+    digest: z.string(),
+    access: z.string(),
+    differs_from: z.array(z.int()).readonly(),
+  }),
   /** Each member's match index. Only set on the leader. */
   matches: z.array(z.object({ id: z.int(), match: z.int(), active: z.boolean() })),
 });
@@ -93,8 +95,8 @@ export interface MemberResponse {
   readonly roundTripMs?: number;
   /** How far the node's clock is ahead of this node's. */
   readonly clockOffsetMs?: number | undefined;
-  /** Whether the node doesn't support all of this node's commands. */
-  readonly isOlder?: boolean;
+  /** Whether the problem is that the node runs another version. */
+  readonly hasOtherVersion?: boolean;
 }
 
 /** Once a follower is this many entries behind, `status` shows a reason for the lag. */
@@ -112,22 +114,12 @@ function describeLag(lag: number, syncMs: number, roundTripMs: number): string |
 
 const roundToTenths = (ms: number): number => Math.round(ms * 10) / 10;
 
-/** @param isStalled whether the node has stopped applying committed entries */
-export function toPeerRow(
-  response: MemberResponse,
-  isVoter: boolean,
-  headSequence: number,
-  isStalled = false,
-): PeerRow {
+export function toPeerRow(response: MemberResponse, isVoter: boolean, headSequence: number): PeerRow {
   const { id, address, info, problem, roundTripMs = 0 } = response;
   if (info === undefined) return { node: id, address, voter: isVoter, reachable: false, why: problem };
 
   const lag = Math.max(0, headSequence - info.sequence);
-  const versionProblem =
-    isStalled && response.isOlder === true
-      ? `it runs ctx ${info.version} and has stopped replicating, probably at a change that needs a newer version; upgrade it`
-      : undefined;
-  const stall = info.stalled === true && info.leader !== NO_NODE ? 'it has not applied the newest changes' : undefined;
+  const stall = info.stalled && info.leader !== NO_NODE ? 'it has not applied the newest changes' : undefined;
 
   return {
     node: id,
@@ -142,29 +134,17 @@ export function toPeerRow(
     round_trip_ms: roundToTenths(roundTripMs),
     free_bytes: info.free_bytes,
     version: info.version,
-    why: info.write_fault ?? versionProblem ?? describeLag(lag, info.sync_ms, roundTripMs) ?? stall,
+    why: info.write_fault ?? describeLag(lag, info.sync_ms, roundTripMs) ?? stall,
   };
 }
 
 export const findHighest = (responses: readonly MemberResponse[], field: 'sequence' | 'applied'): number =>
   Math.max(0, ...responses.map(({ info }) => info?.[field] ?? 0));
 
-/** @param earlierResponses the responses from a moment ago, which show whether a node is making progress */
-export function toPeerRows(
-  responses: readonly MemberResponse[],
-  localInfo: MemberInfo,
-  earlierResponses: readonly MemberResponse[],
-): readonly PeerRow[] {
+export function toPeerRows(responses: readonly MemberResponse[], localInfo: MemberInfo): readonly PeerRow[] {
   const voters = findVoters(responses, localInfo);
-  const isStalled = ({ id, info }: MemberResponse): boolean => {
-    const earlierInfo = earlierResponses.find((response) => response.id === id)?.info;
-    if (info === undefined || info.applied >= findHighest(earlierResponses, 'applied')) return false;
-    return info.applied === earlierInfo?.applied && info.sequence === earlierInfo.sequence;
-  };
   const headSequence = findHighest(responses, 'sequence');
-  return responses.map((response) =>
-    toPeerRow(response, voters.includes(response.id), headSequence, isStalled(response)),
-  );
+  return responses.map((response) => toPeerRow(response, voters.includes(response.id), headSequence));
 }
 
 /**

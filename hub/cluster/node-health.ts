@@ -96,15 +96,24 @@ export class NodeHealth {
 
   private listVersionAlerts(): readonly AlertCause[] {
     const { directory, replica, incomingCheck } = this.deps;
-    const alerts = directory.listVersionProblems().map((problem): AlertCause => ({
-      name: 'versions',
-      what: `The node at ${problem}.`,
-      next: 'Upgrade or remove it.',
-    }));
+    const older: string[] = [];
+    const newer: string[] = [];
+    for (const { address, commandVersion } of directory.listOtherVersions()) {
+      if (commandVersion < directory.commandVersion) older.push(address);
+      else newer.push(address);
+    }
+
+    const alerts: AlertCause[] = [];
+    const describe = (age: string, addresses: readonly string[]): string =>
+      `This node doesn't talk to nodes that run ${age} ctx: ${addresses.toSorted().join(', ')}.`;
+    if (older.length > 0)
+      alerts.push({ name: 'versions', what: describe('an older', older), next: 'Upgrade each of them.' });
+    if (newer.length > 0)
+      alerts.push({ name: 'versions', what: describe('a newer', newer), next: 'Upgrade this node.' });
+
     const what = incomingCheck.findError(replica.leader);
-    return what === undefined
-      ? alerts
-      : [{ name: 'versions', what, next: 'Upgrade this node, or check the leader.' }, ...alerts];
+    if (what !== undefined) alerts.push({ name: 'versions', what, next: 'Upgrade this node, or check the leader.' });
+    return alerts;
   }
 
   private listPeerAlerts(): readonly AlertCause[] {
@@ -135,6 +144,15 @@ export class NodeHealth {
     const { directory, machine, peerMonitor, removalCheck } = this.deps;
     if (removalCheck.isRemoved)
       return { what: 'There is no leader for this node, because it is no longer a member.', next: REMOVED_ADVICE };
+
+    // The other nodes may still be storing entries, so a recovery would lose those.
+    if (directory.listOtherVersions().length > 0) {
+      return {
+        what: 'This node has no leader. It rejects writes until a majority of the nodes runs its version.',
+        next: 'Finish the upgrade.',
+        unreachableNext: 'Start it with the new version.',
+      };
+    }
 
     const { node, address } = directory.identity;
     const infos = peerMonitor.latestInfos;

@@ -8,7 +8,7 @@ import { isOutOfInodes } from '../../core/machine/files/inodes';
 import { readFreeBytes } from '../data-dir/disk';
 import { BEHIND_MESSAGE, Freshness } from '../engine/freshness';
 import { type LogEngine, createStoreAccessors } from '../engine/log-engine';
-import { COMMAND_VERSION, getMinNodeVersion } from '../state/commands';
+import { COMMAND_VERSION } from '../state/commands';
 import type { HubState } from '../state/hub-state';
 import type { JoinOptions } from './bootstrap';
 import { ClusterAdmin } from './cluster-admin';
@@ -38,7 +38,6 @@ const START_TIMEOUT_MS = 60_000;
 
 export interface RaftEngineOptions extends JoinOptions {
   readonly version: string;
-  readonly commandVersion?: number;
 }
 
 export interface ClusterNode {
@@ -81,7 +80,7 @@ function buildNode(options: RaftEngineOptions, node: JoinedNode, nodeData: NodeD
 
   const state = store.createState();
   const closeController = new AbortController();
-  const directory = new MemberDirectory(node, config.secret, commandVersion, () => getMinNodeVersion(state.clients));
+  const directory = new MemberDirectory(node, config.secret, commandVersion);
   const fetchLines = createLineFetcher(directory, warn, closeController.signal);
   const machine = new StateMachine({ store, state, cluster: clusterState, isRedacting, fetchLines });
   const rejectedEntries = new RejectedEntries(folder, (keys) => store.findEntries(keys), warn, crash);
@@ -156,7 +155,7 @@ function connectEvents(parts: NodeParts): void {
 
 function openPeerServer(parts: NodeParts): PeerServer {
   const { options, store, directory, replica, engine, admin, incomingCheck, getInfo } = parts;
-  const { key, commandVersion = COMMAND_VERSION, warn, crash } = options;
+  const { key, commandVersion, warn, crash } = options;
   return new PeerServer({
     secret: directory.secret,
     identity: directory.identity,
@@ -164,7 +163,7 @@ function openPeerServer(parts: NodeParts): PeerServer {
     warn,
     crash,
     getTrust: () => key().trust,
-    findRejectionReason: (peer, version) => directory.findRejectionReason(peer, version),
+    findRejectionReason: (peer) => directory.findRejectionReason(peer),
     onMessage: (message, peer) => {
       directory.connectIfNew(peer);
       if (incomingCheck.accepts(message, peer.node)) replica.step(message);
@@ -205,7 +204,7 @@ function createLogEngine(parts: NodeParts, peerServer: PeerServer): LogEngine {
     }),
     nodeId: directory.identity.uid,
     listRunningNodes: () =>
-      directory.listRunningNodes().map((node) => ({ ...node, isLive: peerMonitor.isLive(node.id) })),
+      directory.listMembers().map(({ uid, address }) => ({ id: uid, address, isLive: peerMonitor.isLive(uid) })),
     findUnconfirmedNodes: () => findUnconfirmedNodes(replica, directory),
     onCommit: (listener) => {
       machine.on('lines', listener);

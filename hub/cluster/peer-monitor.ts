@@ -46,8 +46,8 @@ export class PeerMonitor {
   }
 
   /** Whether the member answered the latest poll, and keeps up with the log. */
-  isLive(uid: string | undefined): boolean {
-    return this.latestInfos.some((info) => info.uid === uid && info.stalled !== true);
+  isLive(uid: string): boolean {
+    return this.latestInfos.some((info) => info.uid === uid && !info.stalled);
   }
 
   /** Asks the members now, and leaves the alerts as they are. */
@@ -84,7 +84,7 @@ export class PeerMonitor {
     const [earlierResponses = []] = this.history;
     const infos = listInfos(responses);
     await this.historyCheck.update(localInfo, infos);
-    const rows = toPeerRows(responses, localInfo, earlierResponses).map((row) => withHistory(row, infos));
+    const rows = toPeerRows(responses, localInfo).map((row) => withHistory(row, infos));
 
     // A poll that waited for a timeout can finish after a newer one.
     if (pollNumber < this.latestPollNumber) return rows;
@@ -125,10 +125,12 @@ function toPeerAlert(
 ): AlertCause | undefined {
   if (why === undefined) return undefined;
   const describe = (state: string): string => `Node ${node} (${address}) is ${state}: ${why.replace(/\.$/, '')}.`;
-  const info = responses.find(({ id }) => id === node)?.info;
+  const { info, hasOtherVersion } = responses.find(({ id }) => id === node) ?? {};
+  // That has an alert of its own.
+  if (hasOtherVersion === true) return undefined;
   if (!reachable || info === undefined) return { name: 'node_unreachable', what: describe('unreachable') };
   // A node's own full disk or stall has its own alert.
-  if ((info.write_fault !== undefined || info.stalled === true) && node === localInfo.node) return undefined;
+  if ((info.write_fault !== undefined || info.stalled) && node === localInfo.node) return undefined;
   // Under load, a healthy node is always some entries behind. It keeps up if it has what the others had a moment ago.
   const isKeepingUp = earlierResponses.length > 0 && info.applied >= findHighest(earlierResponses, 'applied');
   return isKeepingUp && info.write_fault === undefined

@@ -12,7 +12,6 @@ import {
   takeBatch,
   createOverloadError,
 } from '../engine/batch';
-import { rejectUnsupported } from '../engine/node-versions';
 import type { Command, CommandResult } from '../state/commands';
 import {
   type CommandBatch,
@@ -62,10 +61,7 @@ export class RaftEngine {
   constructor(
     private readonly replica: Readonly<Replica>,
     private readonly machine: Readonly<StateMachine>,
-    private readonly directory: Pick<
-      MemberDirectory,
-      'request' | 'isOpen' | 'listRunningNodes' | 'describeUnreachable'
-    >,
+    private readonly directory: Pick<MemberDirectory, 'request' | 'isOpen' | 'describeUnreachable'>,
   ) {}
 
   propose(command: Command): Promise<CommandResult> {
@@ -160,11 +156,7 @@ export class RaftEngine {
   }
 
   private takeBatch(): readonly OpenCommand[] {
-    return rejectUnsupported(
-      takeBatch(this.queuedCommands, MAX_BATCH_BYTES),
-      this.directory.listRunningNodes(),
-      this.machine.clients,
-    );
+    return takeBatch(this.queuedCommands, MAX_BATCH_BYTES);
   }
 
   private proposeBatch(): boolean {

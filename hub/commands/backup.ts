@@ -15,7 +15,7 @@ import { dataFiles } from '../data-dir/data-directory';
 import { assertNotInDatabase } from '../data-dir/database-marker';
 import { nodeDisk } from '../data-dir/disk';
 import { readWholeFile } from '../data-dir/durable-file';
-import type { Watermark } from '../data-dir/meta-file';
+import { DATA_FORMAT, OLDEST_DATA_FORMAT, type Watermark } from '../data-dir/meta-file';
 import { backUpData, backUpLines, type BackupReport } from '../store/backup';
 import { requireIntact } from '../store/integrity/diagnose';
 import { readPages } from '../store/log-reader';
@@ -91,6 +91,8 @@ async function backUpDatabase(
   try {
     const { hubId, clients, marks } = engine;
     const contents = {
+      // The backup before an upgrade is the way back, so the running version must be able to restore it.
+      format: engine.isOlder === true ? OLDEST_DATA_FORMAT : DATA_FORMAT,
       hubId,
       clients: clients.table,
       key: await readHubKey(run),

@@ -84,7 +84,7 @@ export class CommandRun<Flags extends CommandFlags = CommandFlags> {
   /** Opens the log of a stopped single-node hub. The caller must hold the lock. */
   readonly withEngine = async <T>(work: (engine: LogEngine) => Promise<T>): Promise<T> => {
     const warn = (message: string): void => this.io.stderr(`ctx: ${message}\n`);
-    const engine = await openFileEngine({ folder: this.dataDir, warn });
+    const engine = await openFileEngine({ folder: this.dataDir, warn, keepsFormat: true });
     try {
       return await work(engine);
     } finally {

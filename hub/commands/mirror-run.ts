@@ -58,13 +58,7 @@ export function printPreview({ io, printedLines }: MirrorRun, text: string): voi
  *
  * @param isUpdate whether the command has run passes. If so, a failed pass sets the exit code.
  */
-export function printMirrors(
-  run: MirrorRun,
-  { mirrors, organizations = [], notice }: MirrorList,
-  isUpdate: boolean,
-): void {
-  if (notice !== undefined) run.io.stderr(`ctx: ${notice}\n`);
-
+export function printMirrors(run: MirrorRun, { mirrors, organizations = [] }: MirrorList, isUpdate: boolean): void {
   const followedUrls = new Set(organizations.map(({ organization }) => organization.url));
   // An organization's mirrors with nothing to report are listed under it, and get no block of their own.
   const isFolded = (mirror: MirrorList['mirrors'][number]): boolean =>

@@ -11,7 +11,7 @@ import type { MirrorSettings } from '../data-dir/mirror-list';
 import type { CallFailure, FileProblem, GuideReport, PassReport } from '../mirror/messages';
 import type { MirrorStatus } from '../mirror/mirror-service';
 import type { MirrorPreview } from '../mirror/preview';
-import { nameRunner, type RunnerNode } from '../mirror/sharing/silent-nodes';
+import type { RunnerNode } from '../mirror/sharing/silent-nodes';
 import { addReleaseAdvice } from '../withholding/release-command';
 
 const MAX_LISTED = 10;
@@ -290,7 +290,6 @@ export function formatMirror(status: MirrorStatus, isUpdate: boolean, printedLin
   lines.push(`${formatBranch(branch, commit)}, ${lastSuccess}`);
 
   if (state === 'elsewhere') {
-    lines.push(...describeUnsharedRunner(status.node));
     if (stale) lines.push(takeOver);
   } else {
     lines.push(...describeRunner(status.node, stale));
@@ -380,13 +379,6 @@ function toReportJson(report: PassReport) {
     problems,
     notes,
   };
-}
-
-/** Says which node runs a mirror that the nodes don't share. No other node takes such a mirror over. */
-function describeUnsharedRunner(node: RunnerNode | undefined): readonly string[] {
-  if (node === undefined) return [];
-  const silence = node.silent ? ", which isn't answering" : '';
-  return [`Runs on ${nameRunner(node)}${silence}. Run its commands there.`];
 }
 
 /** Says which other node runs a mirror or follows an organization, if any does. */

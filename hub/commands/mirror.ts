@@ -14,7 +14,6 @@ import { parseBranchName, parseMirrorAddress, parseProjectPath, parseRepositoryP
 import type { MirrorStatus } from '../mirror/mirror-service';
 import type { MirrorList } from '../mirror/organization/organization-actions';
 import type { MirrorPreview, PreviewRequest } from '../mirror/preview';
-import { nameRunner } from '../mirror/sharing/silent-nodes';
 import { addHubCommand, type CommandRun, type HubCommandContext } from './command-helpers';
 import { runAllow } from './mirror-allow';
 import { addOrganization, runOrganization, runRemoveOrganization } from './mirror-organization';
@@ -49,13 +48,9 @@ const toRepeatRequest = ({ url, folder, project }: MirrorSettings): PreviewReque
 const createNotMirroredError = (project: string): HubError =>
   new HubError('usage', `${project} isn't mirrored. To list the projects and organizations: ctx hub mirror`);
 
-function adviseOtherNodes(mirrors: readonly MirrorStatus[]): string {
-  const names = new Set(mirrors.map(({ node }) => nameRunner(node)));
-  return `Run this command on ${[...names].join(' and ')}.`;
-}
+const OTHER_NODE_ADVICE = 'Run this command on the node that runs the mirror.';
 
-const createOtherNodeError = (mirrors: readonly MirrorStatus[]): HubError =>
-  new HubError('config', `Nothing was changed. ${adviseOtherNodes(mirrors)}`);
+const createOtherNodeError = (): HubError => new HubError('config', `Nothing was changed. ${OTHER_NODE_ADVICE}`);
 
 /**
  * Shows what a mirror would do, asks, and adds it.
@@ -175,7 +170,7 @@ async function runExtras(run: MirrorRun, name: string): Promise<void> {
   const project = requireProjectName(name);
   const mirror = (await requestMirrors(run, 'list')).find((status) => status.project === project);
   if (mirror === undefined) throw createNotMirroredError(project);
-  if (mirror.settings === undefined) throw createOtherNodeError([mirror]);
+  if (mirror.settings === undefined) throw createOtherNodeError();
 
   if (stopped !== undefined) {
     const mirrors = await stopPublishing(run, project, stopped);
@@ -236,19 +231,19 @@ async function listMirrorsToReread(run: MirrorRun): Promise<readonly MirrorStatu
   const name = run.flags.project === undefined ? undefined : requireProjectName(run.flags.project);
   const mirrors = (await requestMirrors(run, 'list')).filter(({ project }) => name === undefined || project === name);
   if (mirrors.length === 0) throw name === undefined ? new HubError('usage', NO_MIRRORS) : createNotMirroredError(name);
-  if (mirrors.every(({ state }) => state === 'elsewhere')) throw createOtherNodeError(mirrors);
+  if (mirrors.every(({ state }) => state === 'elsewhere')) throw createOtherNodeError();
   return mirrors;
 }
 
 /** Returns the request that rereads a mirror. If the mirror is skipped, prints the reason and returns undefined. */
 function prepareReread(run: MirrorRun, mirror: MirrorStatus): PreviewRequest | undefined {
-  const { project, state, settings, lastPass, node } = mirror;
+  const { project, state, settings, lastPass } = mirror;
   if (state === 'archived') {
     run.io.stderr(`${project} is archived, so it isn't reread.\n`);
     return undefined;
   }
   if (settings === undefined) {
-    run.io.stderr(`${project} is mirrored by another node. Reread it on ${nameRunner(node)}.\n`);
+    run.io.stderr(`${project} is mirrored by another node. Reread it there.\n`);
     return undefined;
   }
   if (state === 'paused') {
@@ -322,13 +317,13 @@ async function runList(run: MirrorRun): Promise<void> {
 }
 
 async function runNow(run: MirrorRun): Promise<void> {
-  const { mirrors, organizations = [], notice } = await request<MirrorList>(run, 'update');
+  const { mirrors, organizations = [] } = await request<MirrorList>(run, 'update');
   if (mirrors.length + organizations.length === 0) throw new HubError('usage', NO_MIRRORS);
-  printMirrors(run, { mirrors, organizations, notice }, true);
+  printMirrors(run, { mirrors, organizations }, true);
 
   const isAllElsewhere = organizations.length === 0 && mirrors.every(({ state }) => state === 'elsewhere');
   if (!isAllElsewhere) return;
-  run.io.stderr(`ctx: Nothing was updated. ${adviseOtherNodes(mirrors)}\n`);
+  run.io.stderr(`ctx: Nothing was updated. ${OTHER_NODE_ADVICE}\n`);
   run.exit.code = ERROR_CODE_INFO.config.exit;
 }
 

@@ -100,7 +100,7 @@ async function redactInFolder(engine: LogEngine, dataDir: string, request: MarkR
   const { project, path } = guideMark;
   if (engine.clients.findMirror(project) === undefined)
     throw new HubError('invalid', `${escapeLine(project)} isn't mirrored, so it has no guides. Write PROJECT/PATH.`);
-  const { items } = await readListFile(GUIDE_HOLDS, nodeDisk, dataDir);
+  const items = await readListFile(GUIDE_HOLDS, nodeDisk, dataDir);
   await writeListFile(
     GUIDE_HOLDS,
     nodeDisk,

@@ -207,7 +207,6 @@ function formatReport({
     ['Clients', `${status.clients} registered`],
     ['Search', status.semantic_search && describeSemanticStatus(status.semantic_search)],
     ...summarizeMirrors(mirrors?.mirrors ?? status.mirrors ?? []).map((line) => ['Mirror', line] as const),
-    ['Mirror', mirrors?.notice],
     ['Data', data_dir],
     ['Process', `${status.pid}, since ${status.started_at}`],
     ...(troubles?.map(({ what, next, since }) => `${what} ${next} (since ${since})`) ?? problems).map(

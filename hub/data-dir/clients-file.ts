@@ -24,17 +24,19 @@ import { sharedItemSchema } from '../state/shared-items';
 import type { DataFiles } from './data-directory';
 import type { Disk } from './disk';
 import { readWholeFile, ReplaceError, replaceWholeFile } from './durable-file';
-import { DATA_FORMAT, encodeJsonFile, parseJsonFile, requireFormat } from './meta-file';
+import { encodeJsonFile, parseJsonFile, requireFormat } from './meta-file';
 
+/** It changes only with the file's shape, so that a restore by the previous release still finds who was removed. */
+const FORMAT = 2;
 const MAX_VERSION = 2 ** 52;
 
 const fileSchema = z.looseObject({
-  format: z.literal(DATA_FORMAT),
+  format: z.literal(FORMAT),
   /** Incremented on every change. The maximum leaves headroom below the largest safe integer. */
   version: z.int().min(0).max(MAX_VERSION),
   clients: z.array(recordSchema),
   people: z.array(personSchema).default([]),
-  // The checksum doesn't cover the next three fields, so that earlier versions accept the file.
+  // The checksum doesn't cover the next three fields.
   erased_lines: z.array(hashGroupSchema).optional(),
   ended_sessions: z.array(endedSessionSchema).optional(),
   shared_items: z.array(sharedItemSchema).optional(),
@@ -49,7 +51,7 @@ const computeChecksum = (version: number, records: readonly unknown[], people: r
 export function encodeClients(table: ClientTable): Uint8Array {
   const { version, records, people, erasedLines, endedSessions, sharedItems, appliedIndex } = table;
   return encodeJsonFile({
-    format: DATA_FORMAT,
+    format: FORMAT,
     version,
     // Omit an empty list, because the checksum would not cover it.
     people: people.length === 0 ? undefined : people,

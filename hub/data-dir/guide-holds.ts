@@ -1,6 +1,6 @@
 /**
- * `guide-holds.json`: the guides that this process's mirrors must not publish. It is separate from `mirrors.json`, so
- * that it outlasts a mirror, and a version of ctx that rewrites that file.
+ * `guide-holds.json`: the guides that a single hub's mirrors must not publish. It is separate from `mirrors.json`, so
+ * that it outlasts a mirror.
  */
 
 import { getHoldKey, type GuideHold, guideHoldSchema, HOLD_PREFIX } from '../state/guide-holds';

@@ -1,7 +1,4 @@
-/**
- * A JSON file in the data directory with one list, such as the mirrors. While the nodes of a cluster share a
- * list, the file is only a copy of it. An empty list has no file, unless it is such a copy.
- */
+/** A JSON file in the data directory with one list, such as a single hub's mirrors. An empty list has no file. */
 
 import path from 'node:path';
 import * as z from 'zod';
@@ -23,26 +20,20 @@ export interface ListFile<Item> {
   readonly advice?: string;
 }
 
-const getPath = (dataDir: string, name: string): string => path.join(dataDir, `${name}.json`);
-
-export interface ListFileContent<Item> {
-  readonly items: readonly Item[];
-  /** Whether the file is only a copy of what the nodes share. Version 0.9.0 drops this when it changes the file. */
-  readonly isCopy: boolean;
-}
+export const getListPath = (dataDir: string, name: string): string => path.join(dataDir, `${name}.json`);
 
 /** @throws HubError `bad_data` if the file is invalid */
 export async function readListFile<Item>(
   { name, format, itemSchema, consequence, advice }: ListFile<Item>,
   disk: Disk,
   dataDir: string,
-): Promise<ListFileContent<Item>> {
-  const file = getPath(dataDir, name);
+): Promise<readonly Item[]> {
+  const file = getListPath(dataDir, name);
   const bytes = await readWholeFile(disk, file);
-  if (bytes === undefined) return { items: [], isCopy: false };
+  if (bytes === undefined) return [];
   const fields = z.looseObject({ format: z.literal(format) }).safeParse(tryParseJson(bytes.toString())).data;
   const items = z.array(itemSchema).safeParse(fields?.[name]).data;
-  if (items !== undefined) return { items, isCopy: fields?.['copy'] === true };
+  if (items !== undefined) return items;
   throw new HubError('bad_data', `${file} is corrupt, or was written by a newer ctx, so ${consequence}.`, {
     advice: advice ?? `Copy it from a backup, or delete it and add the ${name} again.`,
   });
@@ -53,21 +44,12 @@ export function writeListFile<Item>(
   disk: Disk,
   dataDir: string,
   items: readonly Item[],
-  isCopy = false,
 ): Promise<void> {
-  const file = getPath(dataDir, name);
-  if (items.length === 0 && !isCopy) return removeIfExists(disk, file);
-  return replaceWholeFile(
-    disk,
-    file,
-    Buffer.from(`${JSON.stringify({ format, copy: isCopy || undefined, [name]: items }, null, 2)}\n`),
-  );
+  const file = getListPath(dataDir, name);
+  if (items.length === 0) return removeIfExists(disk, file);
+  return replaceWholeFile(disk, file, Buffer.from(`${JSON.stringify({ format, [name]: items }, null, 2)}\n`));
 }
 
 /** Reads a list, and treats an invalid file as empty, because that must not stop a backup or a restore. */
-export const readListOrNothing = <Item>(
-  list: ListFile<Item>,
-  disk: Disk,
-  dataDir: string,
-): Promise<ListFileContent<Item>> =>
-  readListFile(list, disk, dataDir).catch(onHubError(() => ({ items: [], isCopy: false }), 'bad_data'));
+export const readListOrNothing = <Item>(list: ListFile<Item>, disk: Disk, dataDir: string): Promise<readonly Item[]> =>
+  readListFile(list, disk, dataDir).catch(onHubError(() => [], 'bad_data'));

@@ -10,13 +10,15 @@ import { type DataFiles, readHubId, assertNotOriginalHub, RepairableError } from
 import type { Disk } from './disk';
 import { readWholeFile, replaceWholeFile } from './durable-file';
 
-export const DATA_FORMAT = 2;
+/** The data directory's format. A hub refuses to start in a directory with a higher one. */
+export const DATA_FORMAT = 3;
+/** The lowest format that opens. A directory or a backup keeps it until a hub starts in it or restores it. */
+export const OLDEST_DATA_FORMAT = 2;
 
-/** @throws HubError `unsupported_version` if the file uses a different data format */
+/** @throws HubError `unsupported_version` if this version can't open the file's format */
 export function requireFormat(file: string, value: unknown): void {
-  const parseResult = z.looseObject({ format: z.number() }).safeParse(value);
-  if (!parseResult.success || parseResult.data.format === DATA_FORMAT) return;
-  const { format } = parseResult.data;
+  const format = z.looseObject({ format: z.number() }).safeParse(value).data?.format;
+  if (format === undefined || (format >= OLDEST_DATA_FORMAT && format <= DATA_FORMAT)) return;
   const importCommand = `ctx hub import ${shellQuote(path.join(path.dirname(file), 'entries.jsonl'))}`;
   const [writer, advice] =
     format > DATA_FORMAT
@@ -36,7 +38,7 @@ const gapSchema = z.looseObject({
 });
 
 const metaSchema = z.looseObject({
-  format: z.literal(DATA_FORMAT),
+  format: z.int().min(OLDEST_DATA_FORMAT).max(DATA_FORMAT),
   hub_id: z.string(),
   created_at: z.string(),
   /** Whether the hub shut down cleanly. If so, the log ends exactly at the watermark. */

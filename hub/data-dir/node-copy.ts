@@ -1,7 +1,4 @@
-/**
- * A JSON file in which a node copies a part of the hub's state, in case a rollback or a restore of the database loses
- * it.
- */
+/** A JSON file in which a node copies a part of the hub's state, in case its database goes back in time. */
 
 import path from 'node:path';
 import * as z from 'zod';

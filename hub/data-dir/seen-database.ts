@@ -7,7 +7,7 @@ const positionSchema = z.object({
   sequence: z.number(),
   digest: z.string(),
   clientsVersion: z.number(),
-  /** The time of the last loss that the database had a record of, or '' for none. 0.12.0 leaves it out. */
+  /** The time of the last loss that the database had a record of, or '' for none. An older file lacks it. */
   lossAt: z.string().optional(),
 });
 export type SeenPosition = Readonly<z.infer<typeof positionSchema>>;

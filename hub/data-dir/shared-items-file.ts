@@ -1,7 +1,6 @@
 /**
- * `shared-items.json`: this node's copy of what the nodes of a cluster share, such as the mirrors' settings. Version
- * 0.9.0 drops those items from `clients.json`, but leaves this file alone. So after a rollback, this file restores the
- * items, and shows what that version has changed in the other files.
+ * `shared-items.json`: this node's copy of what the nodes of a cluster share, such as the mirrors' settings. It restores
+ * the items if a database loses them.
  */
 
 import * as z from 'zod';

@@ -91,15 +91,14 @@ async function decidesFlag(eraser: NoteEraser, note: NoteLine): Promise<boolean>
 /**
  * Erases a note, and keeps its entry. Readers no longer receive an erased note's line. So if the note decides the
  * entry's flag, a mark without text restates it first. Otherwise, erasing an answer would bring its flag back, and
- * older clients would go on showing an erased flag's text.
- * @throws HubError `unsupported_version` if a node is older
+ * a new reader wouldn't learn that the entry is flagged.
  */
 export async function eraseNote(eraser: NoteEraser, note: NoteLine): Promise<void> {
   if (!note.hasText) return;
 
   // The note has an origin and an ID of its own, which may differ from those of the entry that it is about.
   const { sequence, kind, client, at, entry } = note;
-  // A reply did nothing that must be repeated. With `was`, version 0.12.0 would take it for a clearing.
+  // A reply did nothing that must be repeated.
   if (kind === 'reply') return proposeErasure(eraser, [note], ({ origin, id }) => ({ origin, id }));
 
   if (await decidesFlag(eraser, note)) {
@@ -115,21 +114,21 @@ export async function eraseNote(eraser: NoteEraser, note: NoteLine): Promise<voi
 export const listNotesWithText = async (summary: LogSummary, keys: readonly string[]): Promise<readonly NoteLine[]> =>
   (await summary.findNotes(keys)).filter(({ hasText }) => hasText);
 
-/**
- * Erases the notes on redacted versions. A failure doesn't undo their redaction, so the result reports it.
- * @param reportedCodes if given, only errors with these codes are reported, and all others are thrown
- */
+/** Erases notes whose entry was redacted, so readers need to learn nothing about them. */
+export const eraseWithEntry = (eraser: NoteEraser, notes: readonly NoteLine[]): Promise<void> =>
+  proposeErasure(eraser, notes, ({ origin, id }) => ({ origin, id }));
+
+/** Erases the notes on redacted versions. A failure doesn't undo their redaction, so the result reports it. */
 export async function eraseNotesOf(
   eraser: NoteEraser,
   versions: readonly Pick<StoredEntry, 'origin' | 'id'>[],
-  ...reportedCodes: readonly HubError['code'][]
 ): Promise<Pick<MarkReport, 'notes' | 'remaining_notes' | 'warning'>> {
   let notes: readonly NoteLine[] = [];
   const listNotes = (): Promise<readonly NoteLine[]> => listNotesWithText(eraser.summary, versions.map(entryKey));
   const erase = async (): Promise<Pick<MarkReport, 'notes'>> => {
     notes = await listNotes();
     if (notes.length === 0) return {};
-    await proposeErasure(eraser, notes, ({ origin, id }) => ({ origin, id }));
+    await eraseWithEntry(eraser, notes);
     return { notes: notes.length };
   };
 
@@ -140,5 +139,5 @@ export async function eraseNotesOf(
     const warning = `${count} in the hub's log: ${sequences.map((sequence) => `#${sequence}`).join(', ')}. ${message}`;
     return { remaining_notes: sequences, warning };
   };
-  return erase().catch(onHubError(reportFailure, ...reportedCodes));
+  return erase().catch(onHubError(reportFailure));
 }

@@ -16,7 +16,6 @@ import type { Command, CommandResult } from '../state/commands';
 import type { HubState } from '../state/hub-state';
 import type { LogReader } from '../store/log-reader';
 import type { Store } from '../store/store';
-import type { RunningNode } from './node-versions';
 
 export interface EngineStatus {
   readonly engine: string;
@@ -27,6 +26,14 @@ export interface EngineStatus {
   readonly writeFailure: string | undefined;
   /** Whether other processes may have newer entries, because this one is cut off or doesn't keep up with the log. */
   readonly mayBeBehind?: boolean;
+}
+
+export interface RunningNode {
+  /** The node's `nodeId`. */
+  readonly id: string;
+  readonly address: string;
+  /** Whether the node has been heard from in the last moments. */
+  readonly isLive: boolean;
 }
 
 export interface LogEngine extends LogReader {
@@ -61,7 +68,7 @@ export interface LogEngine extends LogReader {
   readonly otherAddresses: () => readonly string[];
   /** Identifies this node, also after a restart. Absent if there are no other processes. */
   readonly nodeId?: string | undefined;
-  /** Lists the hub's processes with their versions. Absent if there are no other processes. */
+  /** Lists the hub's processes. Absent if there are no other processes. */
   readonly listRunningNodes?: () => readonly RunningNode[];
   /** Names the other processes, including those that are cut off. Absent if `listRunningNodes` includes those. */
   readonly listOtherProcessNames?: () => readonly string[];

@@ -44,7 +44,7 @@ export async function hideOnArrival(
 }
 
 /**
- * Gives each awaited entry that has arrived an ordinary `hidden` mark, which mirrors and older versions understand.
+ * Gives each awaited entry that has arrived an ordinary `hidden` mark, which mirrors understand.
  * `HiddenEntries` withholds the entry until then, so a failure can wait for the next commit.
  */
 export async function markArrivedEntries(engine: LogEngine, hiddenEntries: HiddenEntries): Promise<void> {

@@ -33,7 +33,7 @@ import { createUnknownEntryError } from '../state/hub-state';
 import type { WithheldEntries } from '../store/import';
 import { type LogLine, readPages, StoredLine, parseLineTail, parseStoredEntry } from '../store/log-reader';
 import { REAPPLIED_REASON } from '../store/mark-record';
-import { eraseNote, eraseNotesOf, listNotesWithText, type NoteEraser } from './erase-notes';
+import { eraseNote, eraseNotesOf, eraseWithEntry, listNotesWithText, type NoteEraser } from './erase-notes';
 import { executeCommand, type LogEngine } from './log-engine';
 import { LogSummary, type NoteLine } from './log-summary';
 import { rememberLines } from './remember-lines';
@@ -152,10 +152,7 @@ async function findCopiesOnHub({ engine, summary, author }: MarkContext, origina
   return copies.sort((a, b) => a.sequence - b.sequence);
 }
 
-/**
- * The prefix for an ID whose project isn't known, as in `*\/3fa85f`. A hub before 0.4.0 finds no entry for such an ID.
- * Without the prefix, that hub would pick the first project that has the ID.
- */
+/** The prefix for an ID whose project isn't known, as in `*\/3fa85f`. */
 export const ANY_PROJECT = '*/';
 
 /** Matches an entry's sequence number, such as `#42`. No ID can start with `#`. */
@@ -484,7 +481,8 @@ export async function withholdAgain(
     for (const [time, datedEntries] of groupBy(unmarkedEntries, (entry) => findTime(entryKey(entry)))) {
       for (const target of groupIntoMarks(datedEntries)) await proposeMark(engine, request, OPERATOR, target, time);
     }
-    if (mark === 'redacted') await eraseNotesOf(eraser, unmarkedEntries, 'unsupported_version');
+    if (mark === 'redacted')
+      await eraseWithEntry(eraser, await listNotesWithText(eraser.summary, unmarkedEntries.map(entryKey)));
     count += unmarkedEntries.length;
   }
 

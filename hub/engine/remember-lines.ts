@@ -31,7 +31,7 @@ function requireRoom(table: ClientTable, project: string, by: HashGroup['by'], a
 export const getGroupKey = (table: ClientTable, project: string, by: HashGroup['by']): string =>
   listHashGroups(table, project).find((group) => group.by === by)?.key ?? randomBytes(16).toString('hex');
 
-/** @throws HubError `too_large`, or `unsupported_version` until every node can store them */
+/** @throws HubError `too_large` */
 export async function storeGroup(engine: LogEngine, group: HashGroup): Promise<void> {
   requireRoom(engine.clients.table, group.project, group.by, group.hashes.length / HASH_LENGTH);
   await executeCommand(engine, { kind: 'erased_lines', group }, 'applied');
@@ -56,8 +56,7 @@ export async function tryToRemember(store: () => Promise<void>): Promise<string 
   } catch (error) {
     // Without a leader, the erasure would only wait a second time and then fail.
     if (!(error instanceof HubError) || error.code === 'no_leader') throw error;
-    const reason = error.code === 'unsupported_version' ? 'A node runs an older ctx, or is offline.' : error.problem;
-    return `The hub couldn't remember the erased lines, so a mirror or the share job may publish a copy of them. ${reason}`;
+    return `The hub couldn't remember the erased lines, so a mirror or the share job may publish a copy of them. ${error.problem}`;
   }
 }
 

@@ -5,28 +5,13 @@
  */
 
 import { HubError } from '../../core/base/errors';
-import { SHARING_VERSION } from '../state/commands';
-import { findSharedItem, getSharingMode, type SharedItem } from '../state/shared-items';
+import { findSharedItem, type SharedItem } from '../state/shared-items';
 import { executeCommand, type LogEngine } from './log-engine';
-import { assumeVersions, type RunningNode } from './node-versions';
 
 /** How often a change is tried. An attempt only conflicts if another node's change has succeeded. */
 const MAX_ATTEMPTS = 8;
 
 export type SharingEngine = Pick<LogEngine, 'nodeId' | 'clients' | 'listRunningNodes' | 'propose' | 'catchUp'>;
-
-/** Lists the nodes that lack a command version: by default, the one that sharing needs. */
-export const listOlderNodes = (
-  { listRunningNodes, clients }: SharingEngine,
-  version = SHARING_VERSION,
-): readonly RunningNode[] =>
-  assumeVersions(listRunningNodes?.() ?? [], clients.table).filter((node) => node.commandVersion < version);
-
-/** Whether the hub has several nodes that all support shared items, and isn't prepared for a rollback. */
-export const canShare = (engine: SharingEngine): boolean =>
-  engine.nodeId !== undefined &&
-  listOlderNodes(engine).length === 0 &&
-  getSharingMode(engine.clients.table) !== 'rollback';
 
 /**
  * Stores a shared item on all nodes.

@@ -57,7 +57,6 @@ export class WithheldRecorder {
   }
 
   private write(record: WithheldRecord): void {
-    // Older versions know this event, so their `ctx hub audit` leaves the record out after a rollback.
     const withheld = encryptText(this.key, JSON.stringify(record));
     this.audit.record(MARK_STATE, [{ hub: this.engine.hubId, withheld }]);
   }

@@ -65,7 +65,6 @@ async function findSameReply(context: NoteContext, version: EntryName, text: str
 
 /**
  * Stores a reply, unless it repeats the last note, so that a retried request adds nothing.
- * @throws HubError `unsupported_version` if a node is older
  */
 export async function storeReply(
   context: NoteContext,

@@ -174,7 +174,6 @@ export class Follower {
 
   /** Shares which repositories this node can't fetch. A failure only delays a warning. */
   async reportReach(): Promise<void> {
-    if (!this.context.sharing.isActive) return;
     const failing = [...this.followings].filter(([, { failure }]) => failure !== undefined);
     const projects = failing.map(([project]) => project);
     await reportUnreachable(this.context.hub.engine, projects).catch(() => undefined);
@@ -195,7 +194,7 @@ export class Follower {
     const { last_pass } = this.context.hub.engine.clients.findMirror(project) ?? {};
     if (last_pass === undefined) return { kind: 'wait' };
     const { shared, commit } = last_pass;
-    // The last pass doesn't say what is held back: its runner was an older version, or wasn't sharing its mirrors.
+    // The last pass doesn't say what is held back: its runner hadn't shared its settings yet.
     if (shared === undefined) return { kind: 'discard' };
     if (guides === true) {
       if (shared.guide_commit === undefined) return { kind: 'clear' };

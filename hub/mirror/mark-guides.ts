@@ -19,13 +19,12 @@ import { addKeptLines } from '../withholding/kept-lines';
 import { rememberGuide } from './guide-lines';
 import type { MirrorService } from './mirror-service';
 import { findMirror, isPublisher, toHubError, changeMirror, type PassContext } from './pass-context';
-import { nameRunner } from './sharing/silent-nodes';
 
 /** How long `unhide` waits for the pass that publishes the guide again. The command's own time limit is longer. */
 const PASS_WAIT_MS = 20_000;
 
-const describeOtherNode = (service: MirrorService, project: string): string =>
-  `The guides of ${project} weren't changed, because its mirror isn't shared with this node. Run this command on ${nameRunner(service.findUnsharedNode(project))}.`;
+const describeOtherNode = (project: string): string =>
+  `The guides of ${project} weren't changed, because its mirror isn't shared with this node. Run this command on the node that runs the mirror.`;
 
 /** The errors of a hub that can't store a mark. */
 const WRITE_FAILURES: readonly ErrorCode[] = ['no_leader', 'timeout', 'disk_full', 'io_failed', 'store_failed'];
@@ -81,7 +80,7 @@ export class MirrorGuideMarker implements GuideMarker {
     const service = this.getService();
     const { context } = service;
     const mirrorLocation = await this.locate(project);
-    if (mirrorLocation === 'elsewhere') throw new HubError('invalid', describeOtherNode(service, project));
+    if (mirrorLocation === 'elsewhere') throw new HubError('invalid', describeOtherNode(project));
 
     // Check that the path is a guide's: one that has a hold, is published, or was left out by the last pass.
     const name = toSingleLine(`${project}/${path}`, 300);
@@ -133,13 +132,14 @@ export class MirrorGuideMarker implements GuideMarker {
       if (mirrorLocation === 'here' || isHidden) await this.apply({ project, path: ALL_GUIDES, mark }, actor);
       if (mirrorLocation !== 'elsewhere') return findMirror(context, project)?.guides === true ? {} : undefined;
 
-      if (mark === 'hidden')
-        return hasGuides ? { unchanged: true, notice: describeOtherNode(service, project) } : undefined;
+      if (mark === 'hidden') return hasGuides ? { unchanged: true, notice: describeOtherNode(project) } : undefined;
       if (hasGuides) return undefined;
 
       // Other nodes can't tell a project whose guides are hidden from one without any.
-      const runner = nameRunner(service.findUnsharedNode(project));
-      return { unchanged: true, notice: `If the guides of ${project} are hidden, also run this on ${runner}.` };
+      return {
+        unchanged: true,
+        notice: `If the guides of ${project} are hidden, also run this on the node that runs the mirror.`,
+      };
     };
 
     // A corrupt list must not keep the entries from being hidden.

@@ -6,7 +6,7 @@ import { mirrorSettingsSchema } from '../data-dir/mirror-list';
 import type { ControlAction } from '../server/http-routes';
 import { releaseJobHold } from '../server/job-holds';
 import type { MirrorService } from './mirror-service';
-import { isArchived, toHubError } from './pass-context';
+import { toHubError } from './pass-context';
 import { previewRequestSchema } from './preview';
 
 const inProjectSchema = z.object({ project: projectSchema });
@@ -39,20 +39,5 @@ export const createMirrorActions = (service: MirrorService): Readonly<Record<str
     service.setImages([project], false).then(() => ({})),
   ),
   mirror_archive: createAction(inProjectSchema, async ({ project }) => ({ archived: await service.archive(project) })),
-  prepare_rollback: createAction(z.object({ cancel: z.boolean() }), async ({ cancel }) => {
-    const { nodeId, listRunningNodes } = service.context.hub.engine;
-    const nodes = listRunningNodes?.() ?? [];
-    const silent = nodes.filter(({ id, isLive }) => id !== nodeId && isLive !== true);
-    // PostgreSQL doesn't list a hub that has stopped.
-    const unattended = service.context.mirrors.all
-      .filter(({ project, runner }) => !service.isRunHere(project) && !nodes.some(({ id }) => id === runner))
-      .filter(({ project }) => !isArchived(service.context, project));
-    if (nodeId !== undefined) await service.sharing.prepareRollback(!cancel);
-    return {
-      isNeeded: nodeId !== undefined,
-      silent: silent.map(({ address }) => address),
-      unattended: unattended.map(({ project }) => project),
-    };
-  }),
   mirror_remove: createAction(inProjectSchema, async ({ project }) => ({ removed: await service.remove(project) })),
 });

@@ -15,12 +15,14 @@ import {
   hasLimitedGuides,
   hasLimitedImages,
   type Membership,
+  MIRROR_LIST,
   type MirrorSettings,
   pauseMirror,
   type StoredMirror,
 } from '../data-dir/mirror-list';
 import type { Organization } from '../data-dir/organization-list';
 import type { GuideStore } from '../guides/guide-store';
+import type { GuideHold } from '../state/guide-holds';
 import { describeMirror } from '../state/mirrors';
 import { inheritWithheld } from '../withholding/merge-withheld';
 import type { Newcomer } from './choose-project';
@@ -45,13 +47,13 @@ import { type MirrorPreview, previewMirror, type PreviewRequest } from './previe
 import { PublishedGuides } from './published-guides';
 import type { CloneReader } from './published-images';
 import type { PassResult } from './run-pass';
-import { createMirrorKind } from './sharing/list-kinds';
+import { loadOnce } from './sharing/load-once';
 import { createReachWarner } from './sharing/reach';
 import { RestoreWatch } from './sharing/restore-watch';
 import type { SharedState } from './sharing/shared-state';
 import { ListReplication } from './sharing/sharing';
 import { type RunnerNode, SilentNodes } from './sharing/silent-nodes';
-import { loadOnce, StoredList } from './sharing/stored-list';
+import { StoredList } from './sharing/stored-list';
 import { Takeover } from './takeover';
 
 /** Spreads the mirrors' checks after a start. */
@@ -147,7 +149,7 @@ export class MirrorService {
     private readonly log: Logger,
   ) {
     const onError = (error: unknown): void => this.logError(error);
-    const mirrors = new StoredList(createMirrorKind(state), state, (changed) => this.applyChanges(changed));
+    const mirrors = new StoredList(MIRROR_LIST, state, (changed) => this.applyChanges(changed));
     const onOutdated = (project: string): void => this.outdate(project);
     const clones = new Clones(path.join(state.dataDir, 'mirrors'));
     const cloneReader: CloneReader = {
@@ -157,7 +159,7 @@ export class MirrorService {
     const guides = new PublishedGuides(hub, guideStore, () => mirrors.all, cloneReader, state, onOutdated, onError);
     const restoreWatch = new RestoreWatch(state, () => this.pauseAll());
     const lists = [mirrors, organizations.list, guides.holds];
-    this.sharing = new ListReplication(state, lists, restoreWatch, () => this.switchSharing(), onError);
+    this.sharing = new ListReplication(state, lists, restoreWatch, onError);
     this.context = {
       hub,
       organizations,
@@ -186,7 +188,7 @@ export class MirrorService {
   }
 
   start(): void {
-    this.startOnce().catch((error: unknown) => this.logError(error));
+    this.sharing.loaded.then(this.startOnce).catch((error: unknown) => this.logError(error));
   }
 
   /** Leaves out the mirrors that were removed, or replaced on another node. */
@@ -200,12 +202,12 @@ export class MirrorService {
     return mirror === undefined || this.context.sharing.isRunHere(mirror);
   }
 
-  /** Finds the node of a mirror that isn't shared now, as after `prepare-rollback`. */
-  findUnsharedNode(project: string): RunnerNode | undefined {
-    const { hub, sharing } = this.context;
-    const runner = sharing.findLastRunner(project);
-    const node = hub.engine.listRunningNodes?.().find(({ id }) => id === runner && id !== sharing.nodeId);
-    return node && { address: node.address, silent: node.isLive !== true };
+  /** @throws HubError if this node doesn't know its holds yet */
+  listGuideHolds(project: string): readonly GuideHold[] {
+    const { sharing, guides } = this.context;
+    if (sharing.isShared && !sharing.isLoaded)
+      throw new HubError('no_leader', "This node hasn't loaded its mirrors yet. Try again.");
+    return guides.listHolds(project);
   }
 
   /** The last pass of the runner, or this node's reading of the same commit. */
@@ -230,7 +232,7 @@ export class MirrorService {
     for (const mirror of this.context.mirrors.all) {
       if (!mirror.paused && !isPublisher(this.context, mirror)) continue;
       const status = this.describe(mirror, infos.get(mirror.project));
-      const isShared = this.context.sharing.isActive && !['archived', 'paused'].includes(status.state);
+      const isShared = this.context.sharing.isShared && !['archived', 'paused'].includes(status.state);
       statuses.set(mirror.project, {
         ...status,
         reachWarning: isShared ? warnAboutReach(mirror.project, mirror.runner) : undefined,
@@ -511,26 +513,17 @@ export class MirrorService {
     }
   }
 
-  /** Reacts when the nodes start or stop sharing their lists of mirrors. */
-  private switchSharing(): void {
-    if (!this.isStarted || this.closing.signal.aborted) return;
-    this.passes.reconcile();
-    this.follower.reconcile();
-    void this.passes.reportSharing();
-  }
-
   /**
    * Makes the follower read a project's guides again, after something was hidden, redacted or unhidden. The node that
    * runs the mirror needs no such call, because it notices the change at its next check.
    */
   private outdate(project: string): void {
-    if (this.context.sharing.isActive && !this.isRunHere(project)) this.follower.reconcile();
+    if (!this.isRunHere(project)) this.follower.reconcile();
   }
 
   /** Watches the other runners, and takes over the mirrors of any that has fallen silent. */
   private checkNodes(): void {
     if (this.context.pending.all.length > 0) this.load().catch((error: unknown) => this.logError(error));
-    if (!this.context.sharing.isActive) return;
 
     const items = [...this.context.mirrors.all, ...this.organizations.list.all];
     const runners = items.map(({ runner }) => runner).filter((runner) => runner !== undefined);
@@ -553,8 +546,8 @@ export class MirrorService {
   /** Describes a mirror whose settings this node doesn't have. It is stale if no other node can be running it. */
   private describeElsewhere(info: MirrorInfo): MirrorStatus {
     const { sharing } = this.context;
-    const isLost = sharing.nodeId === undefined || (sharing.isActive && info.checked_at === undefined);
-    return { ...info, state: 'elsewhere', stale: info.stale || isLost, node: this.findUnsharedNode(info.project) };
+    const isLost = !sharing.isShared || info.checked_at === undefined;
+    return { ...info, state: 'elsewhere', stale: info.stale || isLost };
   }
 
   private describe(mirror: StoredMirror, storedInfo: MirrorInfo | undefined): MirrorStatus {

@@ -187,7 +187,7 @@ export class PassScheduler {
     if (!isPublisher(context, mirror)) {
       if (findMirror(context, project)?.paused === true) return;
       // The node that has replaced it is about to share its settings.
-      if (context.sharing.isActive && engine.clients.findMirror(project) !== undefined) return;
+      if (context.sharing.isShared && engine.clients.findMirror(project) !== undefined) return;
       this.log.warn({ project }, 'mirror stopped, because it was removed or replaced on another node');
       await this.forget(mirror);
     } else if (!isArchived(context, project)) {
@@ -281,7 +281,7 @@ export class PassScheduler {
     const mirror = findMirror(context, project);
     if (
       mirror !== undefined &&
-      context.sharing.isActive &&
+      context.sharing.isShared &&
       context.sharing.isRunHere(mirror) &&
       isPublisher(context, mirror)
     )
@@ -307,7 +307,7 @@ export class PassScheduler {
   /** Describes a pass for the other nodes. Until its own first pass, a runner repeats what was reported last. */
   private describeSharing({ project, guides }: StoredMirror, pass: PassReport | undefined): SharedPass | undefined {
     const { context } = this;
-    if (!context.sharing.isActive) return undefined;
+    if (!context.sharing.isShared) return undefined;
     const reported = context.hub.engine.clients.findMirror(project)?.last_pass?.shared;
     const source = guides === true ? (context.guides.sources.get(project) ?? reported) : undefined;
     return {
@@ -315,18 +315,6 @@ export class PassScheduler {
       exclusions_intact: source?.exclusions_intact,
       has_findings: pass === undefined ? reported?.has_findings : hasFindings(pass) || undefined,
     };
-  }
-
-  /** Tells the other nodes at once whether they may serve these mirrors' guides, and take over. */
-  async reportSharing(): Promise<void> {
-    const reports = this.context.mirrors.all.flatMap((mirror) => {
-      const { last_pass } = this.context.hub.engine.clients.findMirror(mirror.project) ?? {};
-      const activity = this.activities.get(mirror.project);
-      const hasRunHere = activity?.lastPass !== undefined || activity?.failure !== undefined;
-      if (last_pass === undefined || !hasRunHere) return [];
-      return this.report(mirror, { ok: last_pass.has_failed !== true });
-    });
-    await Promise.allSettled(reports);
   }
 
   /** Sends the waiting reports at once, so that they share one write. Each write replaces the whole client table. */

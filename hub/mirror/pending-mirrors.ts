@@ -21,7 +21,7 @@ export class PendingMirrors {
   }
 
   async load(): Promise<void> {
-    this.items = (await readListOrNothing(PENDING_LIST, nodeDisk, this.dataDir)).items;
+    this.items = await readListOrNothing(PENDING_LIST, nodeDisk, this.dataDir);
   }
 
   add(mirror: StoredMirror): Promise<void> {

@@ -11,6 +11,7 @@ import { SerialQueue } from '../../core/base/serial-queue';
 import type { GuideView } from '../../core/documents/guides/guide';
 import { entryKey, isFlagKind, type StoredEntry } from '../../core/model/entry/entry';
 import { getSourcePath } from '../../core/model/fields/parse';
+import { GUIDE_HOLDS } from '../data-dir/guide-holds';
 import type { MirrorSettings, StoredMirror } from '../data-dir/mirror-list';
 import type { GuideStore } from '../guides/guide-store';
 import type { HubContext } from '../server/hub-context';
@@ -30,9 +31,9 @@ import { isActiveHold, isHeldChapter } from '../withholding/published-pages';
 import { rememberGuide } from './guide-lines';
 import type { GuideRequest, GuideUpdate } from './messages';
 import { type CloneReader, PublishedImages } from './published-images';
-import { createHoldKind } from './sharing/list-kinds';
+import { loadOnce } from './sharing/load-once';
 import type { SharedState } from './sharing/shared-state';
-import { loadOnce, StoredList } from './sharing/stored-list';
+import { StoredList } from './sharing/stored-list';
 
 /** What the node that runs a mirror tells the other nodes about its guides. */
 type GuideSource = Omit<SharedPass, 'has_findings'>;
@@ -65,7 +66,7 @@ export class PublishedGuides {
     this.hub.withheldRecorder.recordHolds(this.holds.all);
     // Drop the indexes, because another node may have published later commits meanwhile. One without `keptLines` stays,
     // because the mirror's next pass recovers those lines from it (see `recoverKeptLines`).
-    const rebuilt = this.holds.isCopy ? this.listMirrors().filter(({ keptLines }) => keptLines !== undefined) : [];
+    const rebuilt = this.sharing.isShared ? this.listMirrors().filter(({ keptLines }) => keptLines !== undefined) : [];
     for (const { project } of rebuilt) await this.discard(project).catch(this.onError);
     this.hasLoadedHolds = true;
     await this.selectProjects();
@@ -82,9 +83,7 @@ export class PublishedGuides {
     private readonly onOutdated: (project: string) => void,
     private readonly onError: (error: unknown) => void,
   ) {
-    const listCurrentMirrors = (): readonly StoredMirror[] =>
-      listMirrors().filter(({ project, publisher }) => hub.engine.clients.findMirror(project)?.id === publisher);
-    this.holds = new StoredList(createHoldKind(listCurrentMirrors), sharing, (changed) => this.applyHolds(changed));
+    this.holds = new StoredList(GUIDE_HOLDS, sharing, (changed) => this.applyHolds(changed));
     this.images = new PublishedImages(hub, {
       readBlob,
       findClone(project) {
@@ -259,7 +258,7 @@ export class PublishedGuides {
 
     const mirror = this.listMirrors().find((candidate) => candidate.project === project);
     const isActive = (): boolean => this.listActiveHolds(project).includes(hold);
-    const isRunHere = this.sharing.isActive && mirror !== undefined && this.sharing.isRunHere(mirror);
+    const isRunHere = this.sharing.isShared && mirror !== undefined && this.sharing.isRunHere(mirror);
     if (!isRunHere || !isActive()) return;
 
     // Start reading now, because the caller is about to take the guide out of the index.

@@ -78,7 +78,7 @@ async function publish(
     if (identity === undefined) throw createOldEpochError();
     // This process may stall for any time after that check, while another node takes the mirror over. With an `epoch`,
     // the log then rejects the write.
-    const epoch = sharing.isActive ? publisher : undefined;
+    const epoch = sharing.isShared ? publisher : undefined;
     for (const result of await handlePublish(hub, identity, batch, { epoch })) {
       if (!('error' in result)) {
         if (!result.duplicate) storedCount++;

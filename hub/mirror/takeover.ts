@@ -25,7 +25,7 @@ export class Takeover {
     const { context } = this;
     if (context.sharing.isRunHere(mirror) || mirror.paused || mirror.member?.pause !== undefined) return false;
     const { last_pass } = context.hub.engine.clients.findMirror(mirror.project) ?? {};
-    // Otherwise, an older version has run it since, and only its node knows what was changed.
+    // Otherwise, its runner still has changes in its own files. See `upgrade/share-lists.ts`.
     const isUpToDate = last_pass === undefined || last_pass.shared !== undefined;
     return isUpToDate && isPublisher(context, mirror) && !isArchived(context, mirror.project);
   }

@@ -3,7 +3,7 @@
  * standby or after restoring a dump. The hub then repeats, from its own audit log, what only takes away.
  */
 
-import { HubError, onHubError } from '../../core/base/errors';
+import { onHubError } from '../../core/base/errors';
 import { pluralize } from '../../core/base/units';
 import { nodeDisk } from '../data-dir/disk';
 import { DATABASE_LOSS, type DatabaseLoss, SEEN_POSITION, type SeenPosition } from '../data-dir/seen-database';
@@ -58,9 +58,9 @@ async function updateLosses(
   engine: LogEngine,
   change: (losses: readonly RecordedLoss[]) => readonly RecordedLoss[],
 ): Promise<void> {
-  // Another hub may be too old for the item, which must not keep this one from repeating the changes.
+  // Losing to another hub's write must not keep this one from repeating the changes.
   await updateSharedItem(engine, LOSSES_KEY, () => change(listRecordedLosses(engine.clients.table))).catch(
-    onHubError(() => undefined, 'id_conflict', 'unsupported_version'),
+    onHubError(() => undefined, 'id_conflict'),
   );
 }
 
@@ -106,13 +106,7 @@ async function repeatChanges(
   }
   await saveSettings(engine, settings, seenUntil);
 
-  const marks = await replayMarks(engine, new Map(), [], history).catch(
-    onHubError((error) => error, 'unsupported_version'),
-  );
-  if (marks instanceof HubError) {
-    failed.push(`erased or hidden some entries (${marks.message})`);
-    return { repeated, failed };
-  }
+  const marks = await replayMarks(engine, new Map(), [], history);
   if (marks.count > 0) repeated.push(`erased or hidden ${pluralize(marks.count, 'entry', 'entries')}`);
   for (const { subject = '', message } of marks.redoItems) failed.push(`erased or hidden ${subject} (${message})`);
   return { repeated, failed };
@@ -136,7 +130,7 @@ export async function repairDatabaseLoss(
   );
   const at = new Date().toISOString();
 
-  // 0.12.0 doesn't save which losses it has seen, but every start of a hub writes a record.
+  // A saved position may lack `lossAt`, but every start of a hub writes a record.
   const seenUntil = position?.lossAt ?? records.at(-1)?.at ?? at;
   const listMissedLosses = (): readonly RecordedLoss[] =>
     listRecordedLosses(engine.clients.table).filter((loss) => loss.at > seenUntil);

@@ -21,7 +21,7 @@ export interface TurnOptions {
 }
 
 /** @returns the item's revision during this hub's turn */
-async function waitForTurn(engine: SharingEngine, options: TurnOptions): Promise<number | undefined> {
+async function waitForTurn(engine: SharingEngine, options: TurnOptions): Promise<number> {
   const { signal, warn, maxTurnMs = MAX_TURN_MS } = options;
   // Each turn is timed from when this hub first saw it, because the hubs' clocks may differ.
   let awaited = { revision: 0, deadline: 0 };
@@ -40,7 +40,7 @@ async function waitForTurn(engine: SharingEngine, options: TurnOptions): Promise
     await delay(POLL_MS);
     if (signal.aborted) throw new HubError('going_away', 'Startup was canceled.');
   }
-  return findSharedItem(engine.clients.table, TURN_KEY)?.revision;
+  return findSharedItem(engine.clients.table, TURN_KEY)?.revision ?? 0;
 }
 
 /**
@@ -52,13 +52,11 @@ export async function repairInTurn<T>(
   options: TurnOptions,
   repair: () => Promise<T>,
 ): Promise<T> {
-  // Another hub may be too old for the item, which must not keep this one from repairing.
-  const revision = await waitForTurn(engine, options).catch(onHubError(() => undefined, 'unsupported_version'));
+  const revision = await waitForTurn(engine, options);
   try {
     return await repair();
   } finally {
     // If this fails, the next hub takes over, or already has.
-    if (revision !== undefined)
-      await putSharedItem(engine, TURN_KEY, undefined, revision).catch(onHubError(() => undefined));
+    await putSharedItem(engine, TURN_KEY, undefined, revision).catch(onHubError(() => undefined));
   }
 }

@@ -14,14 +14,11 @@ import { NO_ACCESS, type ReadFilter } from '../../core/model/protocol/read-acces
 import { type Hello, PROTOCOL_VERSION, type StatusInfo } from '../../core/model/protocol/responses';
 import { CERTIFICATE_AUTHORITY } from '../../core/model/protocol/token';
 import type { HubOverview } from '../../core/model/protocol/web-api';
-import { VersionMemory } from '../cluster/version-memory';
 import type { HubConfig } from '../config/config';
 import { dataFiles } from '../data-dir/data-directory';
 import { readFreeBytes } from '../data-dir/disk';
-import { LeftoverReplies } from '../engine/leftover-replies';
 import { LogSummary } from '../engine/log-summary';
 import { markArrivedEntries } from '../engine/lost-entries';
-import { getDraftSupport } from '../engine/node-versions';
 import { ProjectLines } from '../engine/project-lines';
 import type { WithheldRecorder } from '../engine/withheld-recorder';
 import { getGuideFolder, GuideStore } from '../guides/guide-store';
@@ -70,6 +67,8 @@ import { WebUiRoutes } from '../server/web-ui-routes';
 import { WebUiSignIn } from '../server/web-ui-sign-in';
 import { ProviderKeys } from '../sign-in/provider-keys';
 import type { SignInContext } from '../sign-in/sign-in-context';
+import { LeftoverReplies } from '../upgrade/leftover-replies';
+import { shareLists } from '../upgrade/share-lists';
 import { HubStats, type NodeSample, toNodeSamples, toPersonRows } from '../web-data/hub-stats';
 import { IndexService } from '../web-data/index-service';
 import { adminTokenPath, createAdminToken } from './admin-token';
@@ -203,7 +202,7 @@ export class RunningHub {
     this.guides.onWrite = (project) => semantic?.updateGuides(project);
     this.guides.onDiscard = (project) => semantic?.awaitGuides(project);
 
-    const sharedState = new SharedState(context.engine, config.dataDir);
+    const sharedState = new SharedState(context.engine, config.dataDir, shareLists);
     const organizations = new Organizations(sharedState, () => this.mirrors.listPublishing());
     this.mirrors = new MirrorService(context, organizations, this.guides, sharedState, log);
     this.organizations = new OrganizationService(organizations, this.mirrors, log);
@@ -232,10 +231,8 @@ export class RunningHub {
     });
 
     const { gate, lastSeen, quota } = context;
-    const versionMemory = openedEngine.cluster && new VersionMemory(engine, crash);
     this.leftoverReplies = new LeftoverReplies(engine, context.summary, hiddenEntries, crash);
     this.components = [
-      versionMemory,
       this.leftoverReplies,
       gate,
       lastSeen,
@@ -290,7 +287,7 @@ export class RunningHub {
       hiddenEntries,
       summary,
       lines: new ProjectLines(engine),
-      listGuideHolds: (project) => this.mirrors.context.guides.listHolds(project),
+      listGuideHolds: (project) => this.mirrors.listGuideHolds(project),
       audit,
       withheldRecorder: this.deps.withheldRecorder,
       auth,
@@ -557,7 +554,7 @@ export class RunningHub {
       ...(gaps.length > 0 && { gaps }),
       ...(this.semantic && { semantic_search: { machine: hashHostName() } }),
       guide_search: this.getGuideOffer(identity),
-      drafts: getDraftSupport(engine.listRunningNodes?.() ?? []),
+      drafts: 'supported',
       ...(identity.kind === 'client' && engine.clients.findMirror(identity.project) && { mirrored: true }),
       ...(archived.length > 0 && { archived }),
       held: findReadableHeldFiles(engine.clients, this.auth.getReadFilter(identity)),

@@ -12,8 +12,6 @@ import { parseCookies } from './web-ui-sign-in';
 /** Older attempts are dropped beyond these limits, because a proxy may reject a `Cookie` header of 8 KiB. */
 const MAX_ATTEMPTS = 10;
 const MAX_TOTAL_LENGTH = 6_000;
-/** A longer attempt is stored only once, because nginx by default accepts only 4 KiB of response headers. */
-const MAX_REPEATED_LENGTH = 1_000;
 
 /**
  * Builds a `Set-Cookie` header. An empty attempt deletes the cookie. It is `Lax`, because the browser wouldn't send a
@@ -25,7 +23,6 @@ function formatCookie(name: string, attempt: string): string {
 }
 
 export class AttemptCookies {
-  /** The cookie with this name repeats the newest attempt, because a node of ctx 0.9.0 reads no other. */
   private readonly baseName: string;
 
   constructor(sessionCookieName: string) {
@@ -40,9 +37,8 @@ export class AttemptCookies {
 
   /** Returns the `Set-Cookie` headers that store a new attempt, and delete those beyond the limits. */
   add(headers: IncomingHttpHeaders, attempt: string): readonly string[] {
-    const repeated = attempt.length <= MAX_REPEATED_LENGTH ? attempt : '';
-    const cookies = [formatCookie(this.getName(attempt), attempt), formatCookie(this.baseName, repeated)];
-    let totalLength = attempt.length + repeated.length;
+    const cookies = [formatCookie(this.getName(attempt), attempt)];
+    let totalLength = attempt.length;
     for (const [index, older] of this.list(headers).entries()) {
       totalLength += older.length;
       if (index + 1 >= MAX_ATTEMPTS || totalLength > MAX_TOTAL_LENGTH)
@@ -63,6 +59,6 @@ export class AttemptCookies {
   }
 
   private readCookies(headers: IncomingHttpHeaders): ReturnType<typeof parseCookies> {
-    return parseCookies(headers).filter(({ name, value }) => name === this.baseName || name === this.getName(value));
+    return parseCookies(headers).filter(({ name, value }) => name === this.getName(value));
   }
 }

@@ -3,15 +3,14 @@
  * come over the network or from `ctx hub` on the hub's machine. Every change is written to the audit log.
  */
 
-import { HubError, onHubError } from '../../core/base/errors';
+import { HubError } from '../../core/base/errors';
 import { mintToken } from '../../core/machine/mint-token';
 import { isClientName, isProjectName } from '../../core/model/entry/entry';
 import { type ClientAccess, formatReadLimits } from '../../core/model/protocol/read-access';
 import type { AgentInfo } from '../../core/model/protocol/responses';
 import { getPersonName, repositoryClientName } from '../../core/model/protocol/roles';
 import { executeCommand } from '../engine/log-engine';
-import { withGranted } from '../state/client-table';
-import { type AccessChange, PER_CLIENT_APPROVAL_VERSION } from '../state/commands';
+import type { AccessChange } from '../state/commands';
 import type { ClientRecord, PersonRecord } from '../state/records';
 import { getAuditName, type Identity, type MachineIdentity } from './authenticator';
 import type { HubContext } from './hub-context';
@@ -97,10 +96,7 @@ export class ClientAdmin {
    */
   async grant(clientId: string, change: AccessChange, actor: string): Promise<ClientAccess | undefined> {
     const { engine } = this.context;
-    // On an older node, any grant approves all of the user's clients. So one that leaves a client pending needs newer
-    // nodes.
-    const minVersion = this.wouldLeavePending(clientId, change) ? PER_CLIENT_APPROVAL_VERSION : undefined;
-    const { access } = await executeCommand(engine, { kind: 'grant', clientId, access: change, minVersion }, 'granted');
+    const { access } = await executeCommand(engine, { kind: 'grant', clientId, access: change }, 'granted');
 
     const limits = 'approve' in change ? undefined : change.limits;
     const limitFields = limits && { limits: formatReadLimits(limits), all: String(limits.all === true) };
@@ -127,16 +123,6 @@ export class ClientAdmin {
   }
 
   /** Whether the affected user would still have a client awaiting approval after this grant. */
-  private wouldLeavePending(clientId: string, change: AccessChange): boolean {
-    const { clients } = this.context.engine;
-    const name = clients.findActive(clientId)?.person ?? clientId;
-    const grantResult = withGranted(clients.table, clientId, change);
-    if (grantResult instanceof HubError) return false;
-    return grantResult.table.records.some(
-      ({ person, access, revoked_at }) => person === name && revoked_at === undefined && access?.pending === true,
-    );
-  }
-
   /**
    * Stores a client.
    * @param shouldReuseId whether an existing client with the same project and client name keeps its ID and gets a new
@@ -191,19 +177,11 @@ export class ClientAdmin {
     return [...names].sort();
   }
 
-  /**
-   * Proposes a registration. An operator's higher limit is requested only once it is needed, because nodes that run an
-   * older version don't support it.
-   */
   private async proposeRegistration(record: ClientRecord): Promise<void> {
     const { engine } = this.context;
-    const command = { kind: 'register', record } as const;
-    await executeCommand(engine, command, 'registered').catch(
-      onHubError((error) => {
-        if (engine.clients.person(record.person ?? '')?.role !== 'operator') throw error;
-        return executeCommand(engine, { ...command, maxNewProjects: MAX_NEW_PROJECTS_PER_OPERATOR }, 'registered');
-      }, 'rate_limited'),
-    );
+    const isOperator = engine.clients.person(record.person ?? '')?.role === 'operator';
+    const maxNewProjects = isOperator ? MAX_NEW_PROJECTS_PER_OPERATOR : undefined;
+    await executeCommand(engine, { kind: 'register', record, maxNewProjects }, 'registered');
   }
 
   /**

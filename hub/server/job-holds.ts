@@ -59,7 +59,7 @@ async function findReadable({ lines, hiddenEntries }: HubContext, project: strin
   return readable;
 }
 
-/** Whether the share job sent this entry. Older versions of the job set no `tool`, and are known by their token. */
+/** Whether the share job sent this entry. A repository's token counts even without `tool`, which any client can leave out. */
 export const isFromJob = ({ credential }: ClientIdentity, { meta }: PublishedEntry): boolean =>
   credential === 'repository' || meta?.tool?.startsWith(JOB_TOOL) === true;
 

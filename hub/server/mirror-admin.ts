@@ -40,7 +40,6 @@ export class MirrorAdmin {
 
   /**
    * Makes a new mirror the project's only publisher.
-   * @throws HubError `unsupported_version` if a node is too old
    */
   async set({ project, ...source }: MirrorSource & { readonly project: string }, id = createPublisherId()) {
     const { engine, audit } = this.context;
@@ -96,7 +95,6 @@ export class MirrorAdmin {
    * Labels the project's entries as archived for all readers. The project stays mirrored, so people's shares stay
    * drafts. {@link set} and {@link remove} undo this.
    * @returns `archived: false` if the project isn't mirrored
-   * @throws HubError `unsupported_version` if a node is too old
    */
   async archive(project: string): Promise<{ readonly archived: boolean }> {
     const { engine, audit } = this.context;

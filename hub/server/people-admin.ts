@@ -30,7 +30,6 @@ import { findCertifiedAddress, isLoopbackOnly } from '../network/advertised-addr
 import { findLinkOrigin } from '../network/link-origin';
 import type { Sender } from '../network/origin-guard';
 import { createLinkSecret, deriveLinkRecord, LINKS_DISABLED } from '../sign-in/browser-link';
-import { BROWSER_VERSION, RESTRICTED_TOKEN_VERSION } from '../state/commands';
 import { isActiveLink } from '../state/links';
 import { findInvitees, type RemovalTarget } from '../state/people';
 import type { ClientRecord, InvitationRecord, MachineRecord, PersonRecord } from '../state/records';
@@ -175,11 +174,7 @@ export class PeopleAdmin {
       ...(caller.person !== undefined && 'client' in caller ? { by: caller.client } : {}),
     };
 
-    // If any node is too old to let an agent or a browser join, fail now, before creating a user or an invitation.
-    let minVersion: number | undefined;
-    if (isLink) minVersion = BROWSER_VERSION;
-    else if (request.machine !== undefined) minVersion = RESTRICTED_TOKEN_VERSION;
-    const { person } = await executeCommand(engine, { kind: 'invite', name, role, invitation, minVersion }, 'person');
+    const { person } = await executeCommand(engine, { kind: 'invite', name, role, invitation }, 'person');
     if (limits !== undefined && existingPerson === undefined) {
       // The invitation hasn't been returned yet, so it can't be used before the limits apply.
       await executeCommand(engine, { kind: 'grant', clientId: name, access: { limits } }, 'granted');

@@ -171,10 +171,10 @@ const lacksMark = (entry: PublishedEntry): boolean => entry.meta?.draft === unde
  */
 function markAsDraft(entry: PublishedEntry, project: string, storedIds: ReadonlySet<string>): PublishedEntry {
   if (!lacksMark(entry)) return entry;
-  // Reject a promotion. If it were stored as a draft, older clients would send another one after every sync.
+  // Reject a promotion. If it were stored as a draft, a client could send another one after every sync.
   if (isPromotion(entry) && !storedIds.has(entry.id)) {
     const message = `${project} is mirrored, so a draft becomes current only when it is merged, and the hub publishes it then.`;
-    // Older clients forget a rejection with this code once they have received the repository's version.
+    // Clients forget a rejection with this code once they have received the repository's version.
     throw new HubError('id_conflict', message);
   }
   return { ...entry, meta: { ...entry.meta, draft: '' } };

@@ -4,7 +4,7 @@ import { createHmac, randomBytes } from 'node:crypto';
 import * as z from 'zod';
 import { onHubError } from '../../core/base/errors';
 import { SerialQueue } from '../../core/base/serial-queue';
-import { canShare, type SharingEngine, updateSharedItem } from '../engine/shared-store';
+import { type SharingEngine, updateSharedItem } from '../engine/shared-store';
 import { findSharedItem } from '../state/shared-items';
 
 const LIFETIME_MS = 60_000;
@@ -53,7 +53,7 @@ export class SignInCodes {
   /** Creates a code such as `7K2QF-9MXTA`, valid for one minute. */
   async create(owner: CodeOwner): Promise<string> {
     // An admin's code is never shared, because each node has its own admin token.
-    if (owner.kind !== 'admin' && canShare(this.engine)) {
+    if (owner.kind !== 'admin' && this.engine.nodeId !== undefined) {
       const { code, pending } = this.generate(owner);
       if (await this.share(pending).catch(onHubError(() => false))) return code;
     }
@@ -75,7 +75,7 @@ export class SignInCodes {
     const local = this.localCodes.get(digest);
     this.localCodes.delete(digest);
     if (local !== undefined) return local.expiresAt < Date.now() ? undefined : local.owner;
-    if (!canShare(this.engine)) return undefined;
+    if (this.engine.nodeId === undefined) return undefined;
     // Another node may just have created it.
     await this.engine.catchUp();
     const isMatch = (pending: PendingCode): boolean => pending.digest === digest;

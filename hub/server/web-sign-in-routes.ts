@@ -35,13 +35,7 @@ function parsePage(text: string): string | undefined {
   return [url.pathname + url.search, url.pathname].find((page) => page.length <= MAX_PAGE_LENGTH) ?? '/';
 }
 
-/**
- * Describes a failed sign-out. A version error is reworded, because it lists node addresses that only operators need.
- */
-const describeFailedSignOut = ({ code, problem }: HubError): SignedOut => ({
-  ended: false,
-  reason: code === 'unsupported_version' ? 'A node of this hub runs an older ctx, or is offline.' : problem,
-});
+const describeFailedSignOut = ({ problem }: HubError): SignedOut => ({ ended: false, reason: problem });
 
 export class WebSignInRoutes {
   private readonly sso: BrowserSso | undefined;

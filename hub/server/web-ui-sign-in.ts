@@ -192,7 +192,7 @@ export class WebUiSignIn {
 
   /** Builds the value of a cookie or tab session. */
   private createSession(identity: WebIdentity, signedInAt: number): string {
-    // A browser has its own kind, which older nodes reject. They would give a `machine` session its user's full role.
+    // A browser has its own kind, because a `machine` session gets its user's full role.
     const kind = isBrowser(identity) ? 'browser' : identity.kind;
     const text = [kind, identity.id, signedInAt.toString(36), Date.now().toString(36)].join('.');
     return `${text}.${this.sign(text, identity)}`;

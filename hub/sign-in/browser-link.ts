@@ -14,7 +14,7 @@ export const createLinkSecret = (): string => LINK_SECRET_PREFIX + randomBytes(1
 
 /**
  * Derives the invitation record for a link. A token's digest is the hash of 64 hex digits, and this digest isn't. So no
- * token matches the invitation, even on an older node that ignores `is_browser`.
+ * token matches the invitation.
  */
 export const deriveLinkRecord = (secret: string): Pick<InvitationRecord, 'id' | 'token_digest' | 'is_browser'> => ({
   id: sha256Hex(`ctx-browser-link-id.v1\n${secret}`).slice(0, 16),

@@ -46,8 +46,8 @@ export const withSharedItems = (table: ClientTable, sharedItems: ClientTable['sh
 
 /**
  * Ends a web UI session. A browser that signed in without ctx has only that session, so its machine is removed.
- * This always makes a new version, even for a session that has already ended, because a node that was rolled back may
- * have lost some records.
+ * This always makes a new version, even for a session that has already ended, so that all nodes reach the same
+ * version, whichever records they have.
  */
 export function withSignedOut(table: ClientTable, { session, at }: CommandFields<'sign_out'>): ClientTable {
   const version = table.version + 1;

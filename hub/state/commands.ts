@@ -6,22 +6,18 @@ import { commitSchema, mirrorSourceSchema, readerNoteSchema } from '../../core/m
 import { linkSchema } from '../../core/model/protocol/repository-link';
 import { stampedMarkSchema, stampedFields } from '../../core/model/protocol/requests';
 import { fromWireError, type DeepReadonly, wireErrorSchema } from '../../core/model/protocol/responses';
-import { repositoryClientName, ROLES } from '../../core/model/protocol/roles';
+import { ROLES } from '../../core/model/protocol/roles';
 import { accessSchema, limitsSchema, projectSchema } from '../../core/model/protocol/schemas';
 import { endedSessionSchema } from './ended-sessions';
 import { hashGroupSchema } from './erased-lines';
 import {
   accountSchema,
-  type ClientRecord,
   jobSchema,
   invitationSchema,
-  type MachineRecord,
   machineSchema,
-  type PersonRecord,
   personSchema,
   recordSchema,
   sharedPassSchema,
-  withCurrentName,
 } from './records';
 import { sharedItemSchema } from './shared-items';
 
@@ -48,12 +44,6 @@ export type AccessChange = DeepReadonly<z.infer<typeof accessChangeSchema>>;
 /** A mark that is complete except for its position in the log. */
 export type StampedMark = DeepReadonly<z.infer<typeof stampedMarkSchema>>;
 
-/**
- * The minimum command version. The proposer sets it when the required version can't be determined from the command's
- * fields alone.
- */
-const minVersionSchema = z.int().min(1).optional();
-
 /** A command as sent between nodes, excluding entry content. */
 export const commandSchema = z.discriminatedUnion('kind', [
   /** `epoch` is the ID of a mirror's publisher. The entries are refused if another node has since taken over. */
@@ -67,19 +57,13 @@ export const commandSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('register'), record: recordSchema, maxNewProjects: z.int().min(1).optional() }),
   z.object({ kind: z.literal('revoke'), clientId: z.string(), at: timestampSchema }),
   /** `clientId` is a client ID or a user name. A change to one client applies to all of that user's clients. */
-  z.object({
-    kind: z.literal('grant'),
-    clientId: z.string(),
-    access: accessChangeSchema,
-    minVersion: minVersionSchema,
-  }),
+  z.object({ kind: z.literal('grant'), clientId: z.string(), access: accessChangeSchema }),
   /** Adds an invitation, and creates the user if needed. */
   z.object({
     kind: z.literal('invite'),
     name: personSchema.shape.name,
     role: z.enum(ROLES).optional(),
     invitation: invitationSchema,
-    minVersion: minVersionSchema,
   }),
   z.object({ kind: z.literal('join'), invitationId: z.string(), machine: machineSchema, from: z.string() }),
   z.object({ kind: z.literal('role'), name: z.string(), role: z.enum(ROLES) }),
@@ -145,13 +129,10 @@ export const commandSchema = z.discriminatedUnion('kind', [
     project: projectSchema,
     ok: z.boolean(),
     commit: commitSchema.optional(),
-    /**
-     * Whether the mirror publishes guides. Earlier versions ignore it, which is safe because it only causes a notice.
-     */
+    /** Whether the mirror publishes guides. */
     guides: z.boolean().optional(),
-    /** The files that are held back. Earlier versions ignore this too, but every report repeats it. */
+    /** The files that are held back. */
     held: z.array(readerNoteSchema).readonly().optional(),
-    /** Earlier versions ignore these too. */
     shared: sharedPassSchema.optional(),
     epoch: z.string().optional(),
     at: timestampSchema,
@@ -171,146 +152,10 @@ export type Command =
 export type CommandFields<Kind extends Command['kind']> = Omit<Extract<Command, { readonly kind: Kind }>, 'kind'>;
 
 /**
- * The newest command version that this build supports. Each version added:
- * - 2: the `unflagged` mark; agent, repository and guest tokens; and grants that leave a user's other clients pending
- * - 3: `maxNewProjects`
- * - 4: sign-in
- * - 5: drafts
- * - 6: mirrors
- * - 7: archived mirrors
- * - 8: hashes of erased lines, and browser sign-in
- * - 9: ending web UI sessions, and sharing mirrors between nodes
- * - 10: erasing notes
- * - 11: replies, and marks on entries that a restore has lost
+ * The version of the commands and of their effect. Nodes work together only if theirs are equal. Raise it with any change
+ * that would make two builds apply a command differently, or store shared state differently.
  */
-export const COMMAND_VERSION = 11;
-
-/** Version 1 accepts agent, repository and guest tokens, but ignores their restrictions. */
-export const RESTRICTED_TOKEN_VERSION = 2;
-/** In version 1, any grant to a user also approves all of that user's pending clients. */
-export const PER_CLIENT_APPROVAL_VERSION = 2;
-/** Earlier versions ignore links and expiry. */
-const SIGN_IN_VERSION = 4;
-/** Earlier versions can't decode an entry that has `meta.draft`. */
-export const DRAFT_VERSION = 5;
-/** Earlier versions would make anyone's version current in a mirrored project, instead of marking it as a draft. */
-const MIRROR_VERSION = 6;
-/** Earlier versions would present an archived project's entries as current. */
-const ARCHIVE_VERSION = 7;
-/** Earlier versions can't decode the command, but may still serve a table that has its result. */
-const ERASED_LINES_VERSION = 8;
-/** Earlier versions reject sign-in links and browser sessions, so they may still serve a table that has them. */
-export const BROWSER_VERSION = 8;
-/** Earlier versions can't decode the command. They ignore its result, and so may still serve the table. */
-const SIGN_OUT_VERSION = 9;
-/** Earlier versions can't decode `share` or `mirror_claim`, but may still serve a table that has their results. */
-export const SHARING_VERSION = 9;
-/** Earlier versions would drop the mark's new fields, and so write a different line. They can still read the line. */
-const NOTES_VERSION = 10;
-/** Like {@link NOTES_VERSION}. */
-const REPLY_VERSION = 11;
-/** Earlier versions would refuse a mark on a missing entry. They can still read its lines. */
-const LOST_ENTRIES_VERSION = 11;
-
-/** Names the features that make a cluster require this version. */
-export function describeRestrictions(version: number): string {
-  if (version >= ARCHIVE_VERSION) return 'archived projects, which need ctx 0.8.0';
-  if (version >= MIRROR_VERSION) return 'mirrored projects, which need ctx 0.7.0';
-  if (version >= SIGN_IN_VERSION) return 'linked repositories or single sign-on, which need ctx 0.3.0';
-  return 'agent, repository or guest tokens';
-}
-
-function getClientMinVersion(record: ClientRecord): number {
-  if (record.mirror !== undefined) return record.archived_at === undefined ? MIRROR_VERSION : ARCHIVE_VERSION;
-  if (record.link !== undefined) return SIGN_IN_VERSION;
-  const isRepository = withCurrentName(record).client === repositoryClientName(record.project);
-  return isRepository || record.is_guest === true ? RESTRICTED_TOKEN_VERSION : 1;
-}
-
-const getMachineMinVersion = ({ is_agent }: MachineRecord): number =>
-  is_agent === true ? RESTRICTED_TOKEN_VERSION : 1;
-
-function getMarkVersion({ mark, takesIds }: CommandFields<'mark'>): number {
-  const { kind, notes, restates, reply, awaited } = mark.mark;
-  if (takesIds === true || awaited !== undefined) return LOST_ENTRIES_VERSION;
-  if (reply !== undefined) return REPLY_VERSION;
-  if (notes !== undefined || restates !== undefined) return NOTES_VERSION;
-  return kind === 'unflagged' ? 2 : 1;
-}
-
-/**
- * Returns the oldest version that applies a command correctly. The command is proposed only if all nodes support that
- * version.
- */
-export function getCommandVersion(command: Command): number {
-  switch (command.kind) {
-    case 'mark':
-      return getMarkVersion(command);
-    case 'register':
-      return command.maxNewProjects === undefined ? getClientMinVersion(command.record) : 3;
-    case 'join':
-      return getMachineMinVersion(command.machine);
-    case 'grant':
-    case 'invite':
-      return command.minVersion ?? 1;
-    case 'enroll':
-      return command.machine.is_browser === true ? BROWSER_VERSION : SIGN_IN_VERSION;
-    case 'link':
-    case 'job':
-    case 'renew':
-    case 'identity':
-      return SIGN_IN_VERSION;
-    case 'mirror':
-    case 'unmirror':
-    case 'mirror_pass':
-      return MIRROR_VERSION;
-    case 'archive':
-      return ARCHIVE_VERSION;
-    case 'erased_lines':
-      return ERASED_LINES_VERSION;
-    case 'sign_out':
-      return SIGN_OUT_VERSION;
-    case 'share':
-    case 'mirror_claim':
-      return SHARING_VERSION;
-    case 'publish':
-      return command.entries.some(({ meta }) => meta?.draft !== undefined) ? DRAFT_VERSION : 1;
-    case 'revoke':
-    case 'role':
-    case 'remove':
-    case 'seen':
-      return 1;
-  }
-}
-
-interface TokenOwners {
-  readonly records: readonly ClientRecord[];
-  readonly people: readonly PersonRecord[];
-}
-
-/** Caches the required version for each immutable table, because a leader may check the version on every batch. */
-const requiredVersions = new WeakMap<TokenOwners, number>();
-
-/**
- * Returns the oldest version that enforces the restrictions on all active tokens. Nodes that run an older version must
- * not serve these clients.
- */
-export function getMinNodeVersion(table: TokenOwners): number {
-  const cachedVersion = requiredVersions.get(table);
-  if (cachedVersion !== undefined) return cachedVersion;
-
-  let version = 1;
-  for (const record of table.records) {
-    if (record.revoked_at === undefined) version = Math.max(version, getClientMinVersion(record));
-  }
-  for (const { identity, machines } of table.people) {
-    if (identity !== undefined) version = Math.max(version, SIGN_IN_VERSION);
-    for (const machine of machines) version = Math.max(version, getMachineMinVersion(machine));
-  }
-
-  requiredVersions.set(table, version);
-  return version;
-}
+export const COMMAND_VERSION = 12;
 
 /**
  * Returns the keys of the entries that the commands refer to. These keys must be looked up in the log before planning.

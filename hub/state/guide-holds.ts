@@ -19,10 +19,7 @@ export const guideHoldSchema = z.object({
    */
   cause: z.enum(['hidden', 'redacted', 'source']),
   entry: z.string().optional(),
-  /**
-   * When the guide was redacted, so that a release applies to only one redaction. Version 0.9.0 drops this field,
-   * `hasErasedLines` and `lines`.
-   */
+  /** When the guide was redacted, so that a release applies to only one redaction. An older hold may lack it. */
   at: z.string().optional(),
   /** Whether a redacted guide's lines are among the erased lines. */
   hasErasedLines: z.boolean().optional(),

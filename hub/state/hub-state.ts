@@ -215,8 +215,8 @@ class BatchPlanner {
       case 'mirror_claim':
         return this.applyChange(withClaim(clients, command));
       case 'share':
-        // Raise the version even if the change is refused. A node that was rolled back may accept what the others
-        // refuse, and all nodes must still reach the same version.
+        // Raise the version even if the change is refused. Stored Raft logs count on that, and a node's items may
+        // differ from the others', while all nodes must reach the same version.
         this.clients = { ...clients, version: clients.version + 1 };
         return this.applyChange(withSharedItem(this.clients, command.item, command.base));
       case 'sign_out':

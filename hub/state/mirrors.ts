@@ -68,7 +68,7 @@ export const isCurrentEpoch = ({ records }: ClientTable, epoch: string): boolean
 
 /**
  * Moves a mirror to another node, and keeps its last pass. Success depends only on the client records, which are the
- * same on every node. The shared items may differ after a rollback.
+ * same on every node. The shared items may differ.
  */
 export function withClaim(table: ClientTable, command: CommandFields<'mirror_claim'>): ClientTable | HubError {
   const { project, epoch, id, node } = command;

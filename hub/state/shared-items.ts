@@ -1,6 +1,6 @@
 /**
- * What the nodes of a cluster share about mirrors, sign-in codes and their versions, one item at a time. The state machine
- * never interprets a value. A node that was rolled back has lost its items, so nothing in the log may depend on them.
+ * What the nodes of a cluster share about mirrors and sign-in codes, one item at a time. The state machine never
+ * interprets a value. A restore drops the items, so nothing in the log may depend on them.
  */
 
 import * as z from 'zod';
@@ -22,38 +22,10 @@ interface ItemTable {
   readonly sharedItems?: readonly SharedItem[] | undefined;
 }
 
-/**
- * The key of the item with the {@link SharingMode}: `shared` once the nodes share their mirrors, or `rollback`
- * while they must write nothing that 0.9.0 can't read.
- */
-export const MODE_KEY = 'mode';
-export type SharingMode = 'shared' | 'rollback';
-
 export const MIRROR_PREFIX = 'mirror';
 
 export const findSharedItem = ({ sharedItems = [] }: ItemTable, key: string): SharedItem | undefined =>
   sharedItems.find((item) => item.key === key);
-
-export const getSharingMode = (table: ItemTable): SharingMode | undefined =>
-  findSharedItem(table, MODE_KEY)?.value as SharingMode | undefined;
-
-/** The key of the item with the {@link ReportedVersion}. */
-export const VERSION_KEY = 'version';
-
-/** The command version that every node has reported. */
-export interface ReportedVersion {
-  readonly commandVersion: number;
-  /** The revision of the mode at that time, or 0. Preparing a rollback changes it, also under an older version. */
-  readonly modeRevision: number;
-}
-
-export const getModeRevision = (table: ItemTable): number => findSharedItem(table, MODE_KEY)?.revision ?? 0;
-
-/** @returns undefined if the nodes may have been rolled back since they reported it */
-export function findReportedVersion(table: ItemTable): number | undefined {
-  const reported = findSharedItem(table, VERSION_KEY)?.value as ReportedVersion | undefined;
-  return reported?.modeRevision === getModeRevision(table) ? reported.commandVersion : undefined;
-}
 
 /**
  * Stores an item, unless another node has changed it in the meantime.

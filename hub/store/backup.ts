@@ -11,7 +11,7 @@ import { checkClients, decodeClients, encodeClients, withoutClusterFields } from
 import { dataFiles, type DataFiles, writeHubId } from '../data-dir/data-directory';
 import { type Disk, type DiskFile, isDiskFull } from '../data-dir/disk';
 import { closeAfter, copyRange, createFile, readWholeFile, writeFully, writeNewFile } from '../data-dir/durable-file';
-import { DATA_FORMAT, type Gap, type Meta, requireMeta, type Watermark, writeMeta } from '../data-dir/meta-file';
+import { type Gap, type Meta, requireMeta, type Watermark, writeMeta } from '../data-dir/meta-file';
 import { type ClientTable, NO_CLIENTS } from '../state/client-table';
 import { examineLog } from './integrity/diagnose';
 import { emptyLogEnd, toWatermark } from './integrity/hash-chain';
@@ -140,7 +140,7 @@ export async function backUpData(
       clients === undefined ? encodeClients(NO_CLIENTS) : withoutClusterFields(sourceFiles.clients, clients);
     await writeNewFile(disk, targetFiles.clients, clientsBytes);
     const table = clients === undefined ? NO_CLIENTS : decodeClients(sourceFiles.clients, clients).table;
-    await writeSavedMirrors(disk, targetFiles.folder, await readSavedMirrors(disk, table, folder));
+    await writeSavedMirrors(disk, targetFiles.folder, await readSavedMirrors(disk, meta.hub_id, table, folder));
 
     // Back up the hub key, because clients use it to recognize the restored hub.
     if (key !== undefined) await writeNewFile(disk, targetFiles.hubKey, key);
@@ -155,6 +155,7 @@ export async function backUpData(
  * Options for backing up a database-backed hub. The backup is a data directory that a hub can use without a database.
  */
 interface LinesBackup extends BackupTarget {
+  readonly format: number;
   readonly hubId: string;
   readonly key: Uint8Array | undefined;
   /** The data directory to copy the audit log from. The directory must belong to a hub that uses the database. */
@@ -166,7 +167,7 @@ interface LinesBackup extends BackupTarget {
 }
 
 export function backUpLines(options: LinesBackup): Promise<BackupReport> {
-  const { disk, hubId, key, folder, clients, lines, now } = options;
+  const { disk, format, hubId, key, folder, clients, lines, now } = options;
   const created_at = now.toISOString();
   const gaps: Gap[] = [];
   let end = toWatermark(emptyLogEnd(hubId));
@@ -191,8 +192,8 @@ export function backUpLines(options: LinesBackup): Promise<BackupReport> {
     if (key !== undefined) await writeNewFile(disk, targetFiles.hubKey, key);
     await writeNewFile(disk, targetFiles.clients, encodeClients({ ...clients, sharedItems: undefined }));
     if (folder !== undefined) await copyAudit(disk, folder, targetFiles.folder);
-    await writeSavedMirrors(disk, targetFiles.folder, await readSavedMirrors(disk, clients, folder));
-    return { format: DATA_FORMAT, hub_id: hubId, created_at, closed: true, log_inode: 0, watermark: end, gaps };
+    await writeSavedMirrors(disk, targetFiles.folder, await readSavedMirrors(disk, hubId, clients, folder));
+    return { format, hub_id: hubId, created_at, closed: true, log_inode: 0, watermark: end, gaps };
   };
 
   return backUp(options, writeFiles, async () => new Set(getRedactedSequences((await options.marks()).map(parseMark))));

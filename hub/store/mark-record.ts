@@ -13,7 +13,7 @@ export interface MarkRecord extends Pick<Mark, 'origin' | 'ids'>, Pick<LogLine, 
   /** For `erased_note`, `ids` has the key of each note's line, which may be of any project. */
   readonly kind: 'redacted' | 'hidden' | 'shown' | 'erased_note';
   readonly received_at: string;
-  /** Versions before 0.13.0 don't record the remaining fields. */
+  /** An older audit record lacks the remaining fields. */
   readonly type?: EntryType;
   /** For a mark that was repeated after a restore, the time from which it counts. */
   readonly counts_from?: string;

@@ -43,6 +43,8 @@ export interface StoreOptions extends Pick<ScanOptions, 'onProgress'> {
   readonly fullVerifyBytes?: number;
   /** Whether to reject a manually edited `clients.json`. Set in a cluster, where the Raft log controls access. */
   readonly rejectClientEdits?: boolean | undefined;
+  /** Set by commands that edit a stopped hub or a backup, so that the version that wrote it can still open it. */
+  readonly keepsFormat?: boolean;
   readonly reserve?: DiskReserve | undefined;
 }
 
@@ -164,7 +166,9 @@ export async function openStore(options: StoreOptions): Promise<Store> {
 
     const log = new LogFile(file, files.entries, end.length);
     const tables = { lines, ids, marks };
-    return new Store({ disk, files, meta, logInode, log, tables, end, clients, warn, checkpoint, reserve });
+    const store = new Store({ disk, files, meta, logInode, log, tables, end, clients, warn, checkpoint, reserve });
+    if (meta.format < DATA_FORMAT && options.keepsFormat !== true) await store.raiseFormat();
+    return store;
   } catch (error) {
     await file.close();
     throw error;

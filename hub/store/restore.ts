@@ -13,7 +13,7 @@ import {
   removeIfExists,
   replaceWholeFile,
 } from '../data-dir/durable-file';
-import { type Meta, writeMeta } from '../data-dir/meta-file';
+import { DATA_FORMAT, type Meta, writeMeta } from '../data-dir/meta-file';
 import { MIRROR_LIST, type StoredMirror } from '../data-dir/mirror-list';
 import { ORGANIZATION_LIST } from '../data-dir/organization-list';
 import { SHARED_ITEMS } from '../data-dir/shared-items-file';
@@ -149,8 +149,13 @@ export async function planRestore(
   const hasAdminToken = (await disk.stat(targetFiles.adminToken)) !== undefined;
 
   const mirrorRecords = access.table.records.filter(isActiveMirror);
-  const saved = await readSavedMirrors(disk, NO_CLIENTS, backupDir);
-  const surviving = await readSavedMirrors(disk, survivingClients ?? NO_CLIENTS, isSameHub ? dataDir : undefined);
+  const saved = await readSavedMirrors(disk, meta.hub_id, NO_CLIENTS, backupDir);
+  const surviving = await readSavedMirrors(
+    disk,
+    meta.hub_id,
+    survivingClients ?? NO_CLIENTS,
+    isSameHub ? dataDir : undefined,
+  );
   const survivingMirrors = surviving.mirrors.map((mirror) => limitKeptLines(mirror, saved.mirrors));
   const hubKeys = await readHubKeys(disk, backupFiles, targetFiles);
   const logged = readLoggedWithheld(history.lines, { hubId: meta.hub_id, time: backupTime }, hubKeys);
@@ -209,7 +214,7 @@ export async function applyRestore(disk: Disk, plan: RestorePlan, now: Date): Pr
   await SHARED_ITEMS.remove(disk, targetFiles.folder);
   const log_inode = (await disk.stat(targetFiles.entries))?.inode;
   const changes = { raft: undefined, closed: true, watermark: end, log_inode, clients: clients.version };
-  await writeMeta(disk, targetFiles, { ...meta, ...changes });
+  await writeMeta(disk, targetFiles, { ...meta, ...changes, format: DATA_FORMAT });
   return previousDataDir;
 }
 

@@ -9,9 +9,12 @@ import { GUIDE_HOLDS } from '../data-dir/guide-holds';
 import { type ListFile, readListOrNothing, writeListFile } from '../data-dir/list-file';
 import { MIRROR_LIST, pauseMirror, type StoredMirror } from '../data-dir/mirror-list';
 import { type Organization, ORGANIZATION_LIST } from '../data-dir/organization-list';
+import { SHARED_ITEMS } from '../data-dir/shared-items-file';
 import type { ClientTable } from '../state/client-table';
 import type { GuideHold } from '../state/guide-holds';
 import { isActiveMirror } from '../state/mirrors';
+import { mergeSharedItems } from '../state/shared-items';
+import { isListCopy } from '../upgrade/files/list-copies';
 
 export interface SavedMirrors {
   readonly mirrors: readonly StoredMirror[];
@@ -31,25 +34,28 @@ export const mergeLists = <Item>(
 /**
  * Reads the mirrors, organizations and holds from the shared items and from a data directory's files. Mirrors and
  * organizations are returned paused, because someone may start a hub in the backup's folder without a restore.
- * @param dataDir a node's data directory, whose files may be newer than the table if the nodes aren't sharing
+ * @param dataDir a single hub's or a node's data directory. A node's files are newer than the table until it has shared them.
  */
 export async function readSavedMirrors(
   disk: Disk,
+  hubId: string,
   table: ClientTable,
   dataDir: string | undefined,
 ): Promise<SavedMirrors> {
+  // The node's copy has what a corrupt table or an older database lacks.
+  const savedItems = dataDir === undefined ? undefined : await SHARED_ITEMS.read(disk, dataDir, hubId);
+  const sharedItems = mergeSharedItems(table.sharedItems ?? [], savedItems ?? []);
+
   async function read<Item>(list: ListFile<Item>, isStale: (item: Item) => boolean = () => false) {
     const shared: Item[] = [];
-    for (const { key, value } of table.sharedItems ?? []) {
+    for (const { key, value } of sharedItems.values()) {
       if (!key.startsWith(`${list.sharedPrefix} `) || typeof value !== 'object') continue;
       const result = list.itemSchema.safeParse({ ...NO_POSITION, ...value });
       if (result.success) shared.push(result.data);
     }
 
-    const { items, isCopy } =
-      dataDir === undefined ? { items: [], isCopy: false } : await readListOrNothing(list, disk, dataDir);
-    // Files that only copy the shared items add nothing, unless the table has lost its items in a rollback.
-    if (isCopy && table.sharedItems !== undefined) return shared;
+    if (dataDir === undefined || (sharedItems.size > 0 && (await isListCopy(list, disk, dataDir)))) return shared;
+    const items = await readListOrNothing(list, disk, dataDir);
     const currentItems = items.filter((item) => !isStale(item));
     return mergeLists(list, items, shared, currentItems);
   }
@@ -70,7 +76,6 @@ export async function readSavedMirrors(
   };
 }
 
-/** Writes the lists as originals, not as copies of shared items, so that a hub that starts from them shares them. */
 export async function writeSavedMirrors(disk: Disk, dataDir: string, saved: SavedMirrors): Promise<void> {
   await writeListFile(MIRROR_LIST, disk, dataDir, saved.mirrors);
   await writeListFile(GUIDE_HOLDS, disk, dataDir, saved.holds);

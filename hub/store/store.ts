@@ -7,7 +7,7 @@ import type { DataFiles } from '../data-dir/data-directory';
 import { type Disk, isDiskFull } from '../data-dir/disk';
 import type { DiskReserve } from '../data-dir/disk-reserve';
 import { removeIfExists, ReplaceError } from '../data-dir/durable-file';
-import { type Gap, type Meta, type Watermark, writeMeta } from '../data-dir/meta-file';
+import { DATA_FORMAT, type Gap, type Meta, type Watermark, writeMeta } from '../data-dir/meta-file';
 import type { ClientTable } from '../state/client-table';
 import { HubState } from '../state/hub-state';
 import { type Checkpoint, type IndexTables, writeCheckpoint } from './checkpoint';
@@ -86,6 +86,11 @@ export class Store extends LogRanges {
     const lastLine = lines.at(-1);
     if (lastLine !== undefined)
       this.durableEnd = { sequence: lastLine.sequence, digest: lastLine.digest, length: this.log.length };
+  }
+
+  /** Keeps older hubs from starting in this directory. Call this before anything is written that they would misread. */
+  raiseFormat(): Promise<void> {
+    return this.replaceMeta({ format: DATA_FORMAT });
   }
 
   private replaceMeta(changes: Partial<Meta>): Promise<void> {

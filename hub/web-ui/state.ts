@@ -646,13 +646,11 @@ export async function fetchSignInOptions(): Promise<SignInOptions | undefined> {
 export async function signOut(): Promise<boolean> {
   const response = await fetchFromHub(SIGN_IN_PATH, { method: 'DELETE' }).catch(() => undefined);
   if (response?.ok !== true) return false;
-  // A node of ctx 0.9.0 responds with an empty object.
-  const { ended, reason = 'This node runs an older ctx.' } = (await response.json()) as Partial<SignedOut>;
+  const { ended, reason = '' } = (await response.json()) as SignedOut;
   sessionStorage.removeItem(TAB_SESSION_KEY);
-  signOutReason.value =
-    ended === true
-      ? 'You’re signed out.'
-      : `This browser is signed out, but the session wasn’t ended on the hub, so a copy of its cookie would still work. ${reason}`;
+  signOutReason.value = ended
+    ? 'You’re signed out.'
+    : `This browser is signed out, but the session wasn’t ended on the hub, so a copy of its cookie would still work. ${reason}`;
   clearState();
   socket?.close();
   return true;

@@ -45,12 +45,12 @@ export class LabNode {
 
   /**
    * Starts the node.
-   * @param more `commandVersion` is the newest command version that the node claims to support, `signal` cancels a
+   * @param more `commandVersion` is the version that the node claims to have, `signal` cancels a
    * first start, and `disk` replaces the disk
    */
   async open(
     peers: readonly string[],
-    more: Partial<Pick<RaftEngineOptions, 'commandVersion' | 'signal' | 'disk'>> = {},
+    more: Partial<Pick<RaftEngineOptions, 'commandVersion' | 'signal' | 'disk' | 'warn'>> = {},
   ): Promise<OpenedRaftEngine> {
     const opened = await openRaftEngine({
       folder: this.folder,

@@ -119,18 +119,8 @@ export function encodeMessage(message: Message): Buffer {
   return encodeFrame({ raft: { ...message, snapshot } }, [data]);
 }
 
-/**
- * A legacy message type. A ctx 0.1.0 node that loses leadership during a transfer may send this message to the new
- * leader.
- */
-const forwardedTransferSchema = z.object({ kind: z.literal('forward-transfer') });
-
-/**
- * @returns undefined if the message should be ignored
- * @throws HubError `invalid`
- */
-export function decodeMessage(header: unknown, parts: Frame['parts']): Message | undefined {
-  if (forwardedTransferSchema.safeParse(header).success) return undefined;
+/** @throws HubError `invalid` */
+export function decodeMessage(header: unknown, parts: Frame['parts']): Message {
   const parseResult = messageSchema.safeParse(header);
   if (!parseResult.success) throw new HubError('invalid', 'A peer sent an invalid Raft message.');
   const message = parseResult.data;

@@ -39,11 +39,21 @@ export const acceptSchema = z.object({
   identity: identitySchema.optional(),
   commandVersion: commandVersionSchema,
   refused: z.string().max(300).optional(),
-  /**
-   * Proves which node refused. It is a separate field, because older nodes read `mac` and `identity` as an acceptance.
-   */
-  refused_by: z.object({ mac: hashSchema, identity: identitySchema }).optional(),
+  /** Proves which node refused, and gives its version. */
+  refused_by: z.object({ mac: hashSchema, identity: identitySchema, commandVersion: z.int().optional() }).optional(),
 });
+
+export type NodeVersion = Readonly<{ address: string; commandVersion: number }>;
+
+/**
+ * Nodes of different versions might apply a command differently, so they never connect.
+ * @returns the reason, which both nodes show, or undefined if the versions are equal
+ */
+export function findVersionMismatch(local: NodeVersion, peer: NodeVersion): string | undefined {
+  if (local.commandVersion === peer.commandVersion) return undefined;
+  const older = local.commandVersion < peer.commandVersion ? local : peer;
+  return `the two nodes run different versions of ctx, so upgrade ${older.address}`;
+}
 
 export const createNonce = (): string => randomBytes(32).toString('hex');
 

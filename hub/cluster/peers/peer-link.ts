@@ -10,6 +10,7 @@ import { EMPTY_CA_OPTIONS, getPeerKeyPin, isPlainTextError } from '../../../core
 import { parseHubAddress } from '../../../core/model/protocol/hub-address';
 import { fromWireError, type WireError } from '../../../core/model/protocol/responses';
 import type { Trust } from '../../../core/model/protocol/token';
+import { COMMAND_VERSION } from '../../state/commands';
 import {
   decodeFrame,
   encodeFrame,
@@ -21,6 +22,7 @@ import {
 import {
   acceptSchema,
   challengeSchema,
+  findVersionMismatch,
   limitUnauthenticatedBytes,
   verifyProof,
   createNonce,
@@ -44,7 +46,7 @@ export interface PeerLinkOptions {
   readonly identity: PeerIdentity;
   readonly commandVersion?: number | undefined;
   /** @returns the reason to reject the responding node, or undefined if it is the expected peer */
-  readonly findRejectionReason: (peer: PeerIdentity, commandVersion: number) => string | undefined;
+  readonly findRejectionReason: (peer: PeerIdentity) => string | undefined;
   /** Called when a node that knows the secret has rejected the connection. */
   readonly onRefusedBy?: (peer: PeerIdentity) => void;
   readonly onOpen?: () => void;
@@ -79,8 +81,10 @@ export class PeerLink {
   private lastDownReason = 'not connected yet';
   /** The reason the current connection is closing. */
   private closeReason: string | undefined;
-  /** The newest command version that the peer supports. Undefined until the first connection. */
-  peerVersion: number | undefined;
+  /** The peer's command version, if the current attempt has shown that it differs. */
+  private closeVersion: number | undefined;
+  /** The peer's command version, if the link is down because it differs. */
+  otherVersion: number | undefined;
 
   constructor(private readonly options: PeerLinkOptions) {
     this.dial();
@@ -166,7 +170,7 @@ export class PeerLink {
   }
 
   private sendProof(ws: WebSocket, data: Buffer, trust: Trust, onResponse: () => void): void {
-    const { secret, channel, identity, commandVersion } = this.options;
+    const { secret, channel, identity, commandVersion = COMMAND_VERSION } = this.options;
     try {
       const challenge = challengeSchema.parse(JSON.parse(data.toString('utf8')));
       const proofInput = { channel, dialNonce: createNonce(), acceptNonce: challenge.nonce, trust };
@@ -187,14 +191,28 @@ export class PeerLink {
     const { mac, identity, refused: rejectionReason, refused_by: refuser } = response;
     const isProved = (proof: string, peer: PeerIdentity): boolean =>
       verifyProof(proof, this.options.secret, { ...proofInput, side: 'accept', identity: peer });
-    if (refuser !== undefined && isProved(refuser.mac, refuser.identity)) this.options.onRefusedBy?.(refuser.identity);
+    if (refuser !== undefined && isProved(refuser.mac, refuser.identity)) {
+      this.options.onRefusedBy?.(refuser.identity);
+      const { identity: peer, commandVersion } = refuser;
+      if (commandVersion !== undefined && this.rejectOtherVersion(ws, peer, commandVersion)) return;
+    }
     if (mac === undefined || identity === undefined)
       return this.disconnect(ws, rejectionReason ?? 'it rejected the connection');
     if (!isProved(mac, identity)) return this.disconnect(ws, 'it does not know the cluster secret');
-    const mismatchReason = this.options.findRejectionReason(identity, response.commandVersion);
+    const mismatchReason = this.options.findRejectionReason(identity);
     if (mismatchReason !== undefined) return this.disconnect(ws, mismatchReason);
-    this.peerVersion = response.commandVersion;
-    this.handleOpen(ws);
+    if (!this.rejectOtherVersion(ws, identity, response.commandVersion)) this.handleOpen(ws);
+  }
+
+  /** @returns whether the expected peer has another version */
+  private rejectOtherVersion(ws: WebSocket, peer: PeerIdentity, peerVersion: number): boolean {
+    const { identity, address, commandVersion = COMMAND_VERSION, findRejectionReason } = this.options;
+    const local = { address: identity.address, commandVersion };
+    const reason = findVersionMismatch(local, { address, commandVersion: peerVersion });
+    if (reason === undefined || findRejectionReason(peer) !== undefined) return false;
+    this.closeVersion = peerVersion;
+    this.disconnect(ws, reason);
+    return true;
   }
 
   private disconnect(ws: WebSocket, reason: string): void {
@@ -204,6 +222,7 @@ export class PeerLink {
 
   private handleOpen(ws: WebSocket): void {
     this.openSocket = ws;
+    this.otherVersion = undefined;
     this.reconnectDelayMs = RECONNECT_MIN_MS;
     watchPeerHeartbeat(ws, 'dial', () => this.disconnect(ws, 'it stopped responding'));
     ws.on('message', (data: Buffer) => this.handleResponse(ws, data));
@@ -229,6 +248,8 @@ export class PeerLink {
       ? 'the connection was lost'
       : 'it closed the connection; check that it has the same cluster secret';
     this.lastDownReason = this.closeReason ?? defaultReason;
+    this.otherVersion = this.closeVersion;
+    this.closeVersion = undefined;
     for (const { reject } of this.pendingRequests.values()) {
       reject(new HubError('unreachable', `Lost the connection to ${this.options.address}.`, { outcome: 'unknown' }));
     }

@@ -7,6 +7,7 @@ import { HubError, toWireCode } from '../../../core/base/errors';
 import { toWireError } from '../../../core/model/protocol/responses';
 import type { Trust } from '../../../core/model/protocol/token';
 import { RejectionLog } from '../../monitoring/logger';
+import { COMMAND_VERSION } from '../../state/commands';
 import type { Message } from '../raft/message';
 import {
   decodeFrame,
@@ -19,6 +20,7 @@ import {
 } from './frame';
 import {
   dialSchema,
+  findVersionMismatch,
   limitUnauthenticatedBytes,
   verifyProof,
   createNonce,
@@ -41,7 +43,7 @@ export interface PeerServerDeps {
   readonly commandVersion?: number | undefined;
   readonly getTrust: () => Trust;
   /** @returns the reason to reject this peer, or undefined to accept it */
-  readonly findRejectionReason: (peer: PeerIdentity, commandVersion: number) => string | undefined;
+  readonly findRejectionReason: (peer: PeerIdentity) => string | undefined;
   readonly onMessage: (message: Message, from: PeerIdentity) => void;
   /** @throws HubError, which is sent back to the peer */
   readonly handleRequest: (name: string, body: unknown, parts: Frame['parts']) => Promise<PeerResponse>;
@@ -125,17 +127,22 @@ export class PeerServer {
     data: Buffer,
     remoteAddress: string,
   ): PeerIdentity | undefined {
-    const { secret, identity, commandVersion, findRejectionReason } = this.deps;
+    const { secret, identity, commandVersion = COMMAND_VERSION, findRejectionReason } = this.deps;
     const dialMessage = dialSchema.parse(JSON.parse(data.toString('utf8')));
     const proofInput = { ...challenge, dialNonce: dialMessage.nonce };
     if (!verifyProof(dialMessage.mac, secret, { ...proofInput, side: 'dial', identity: dialMessage.identity })) {
       throw new HubError('unauthenticated', 'wrong cluster secret');
     }
     const mac = computeProof(secret, { ...proofInput, side: 'accept', identity });
-    const rejectionReason = findRejectionReason(dialMessage.identity, dialMessage.commandVersion);
+    const rejectionReason =
+      findRejectionReason(dialMessage.identity) ??
+      findVersionMismatch(
+        { address: identity.address, commandVersion },
+        { address: dialMessage.identity.address, commandVersion: dialMessage.commandVersion },
+      );
     if (rejectionReason !== undefined) {
       this.rejections.record(remoteAddress, rejectionReason);
-      ws.send(JSON.stringify({ refused: rejectionReason, refused_by: { mac, identity } }));
+      ws.send(JSON.stringify({ refused: rejectionReason, refused_by: { mac, identity, commandVersion } }));
       ws.close();
       return undefined;
     }
@@ -157,7 +164,6 @@ export class PeerServer {
       if (typeof head !== 'object' || head === null) throw new HubError('invalid', 'missing frame header');
       if ('raft' in head) {
         const message = decodeMessage(head.raft, parts);
-        if (message === undefined) return;
         if (message.from !== peer.node) throw new HubError('invalid', `it sent a message as node ${message.from}`);
         this.deps.onMessage(message, peer);
       } else if ('request' in head && 'name' in head && typeof head.name === 'string') {

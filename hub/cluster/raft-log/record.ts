@@ -89,10 +89,7 @@ export const decodeJsonPayload = (payload: Uint8Array): unknown => JSON.parse(Bu
 const ENTRY_HEADER_BYTES = 13;
 const ENTRY_KINDS = ['no-op', 'data', 'configuration'] as const;
 
-/**
- * A configuration change in the ctx 0.1.0 format. The format allows for joint consensus (thesis §4.3), although no
- * version of ctx uses that feature.
- */
+/** A stored configuration change. The format allows for joint consensus (thesis §4.3), which ctx doesn't use. */
 const changeSchema = z.object({
   transition: z.literal('auto'),
   changes: z.tuple([z.object({ kind: z.enum(['add-voter', 'add-learner', 'remove']), node: z.int().min(1) })]),

@@ -11,7 +11,7 @@ export interface Configuration {
   readonly voters: readonly NodeId[];
   /** Nodes that receive the log but don't vote (thesis §4.2.1). */
   readonly learners: readonly NodeId[];
-  // We don't use joint consensus (ADR-7), but ctx 0.1.0 requires these fields in `meta.json` and snapshots.
+  // We don't use joint consensus (ADR-7), but `meta.json` and snapshots have these fields.
   readonly outgoing: readonly [];
   readonly learnersNext: readonly [];
   readonly autoLeave: false;

@@ -6,7 +6,7 @@ import { HubError } from '../../../core/base/errors';
 import type { Cursor } from '../../../core/model/protocol/log-line';
 import type { DatabaseUrl } from '../../config/database-url';
 import { type ClientTable, NO_CLIENTS } from '../../state/client-table';
-import { getMinNodeVersion } from '../../state/commands';
+import { COMMAND_VERSION } from '../../state/commands';
 import type { LogLine } from '../../state/hub-state';
 import { diffClientTables, LogUnreachableError } from '../shared-log/shared-log';
 import { PgConnection } from './connection';
@@ -80,7 +80,7 @@ async function copyHub(
   // Preserve the client table version, because a restore uses it to order audit log records.
   await connection.query(
     `update ${schema}.hub set id = $1, sequence = $2, digest = $3, clients = $5, command_version = $4`,
-    [hubId, head.sequence, head.digest, getMinNodeVersion(clients), Math.max(clients.version, 1)],
+    [hubId, head.sequence, head.digest, COMMAND_VERSION, Math.max(clients.version, 1)],
   );
 }
 
@@ -90,7 +90,7 @@ async function copyHub(
  * @throws HubError `config`, `unreachable`
  */
 export async function importHub(url: DatabaseUrl, hub: HubDump, beforeCommit: () => Promise<void>): Promise<void> {
-  const initialize = (connection: PgConnection): Promise<string> => openSchema(connection, url.schema, true);
+  const initialize = (connection: PgConnection): Promise<unknown> => openSchema(connection, url.schema, true);
   try {
     const connection = await PgConnection.open(url.servers, {
       name: `move ${hub.hubId.slice(0, 18)}`,

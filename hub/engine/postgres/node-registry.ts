@@ -12,8 +12,7 @@ import type { AlertCause } from '../../monitoring/alerts';
 import { describeClockOffset } from '../../monitoring/notes';
 import { COMMAND_VERSION } from '../../state/commands';
 import { CONFIRM_TIMEOUT_MS } from '../freshness';
-import type { EngineStatus } from '../log-engine';
-import type { RunningNode } from '../node-versions';
+import type { EngineStatus, RunningNode } from '../log-engine';
 import type { HubProcesses } from '../shared-log/shared-engine';
 import type { PgConnection, PgConnectionPool } from './connection';
 
@@ -38,7 +37,6 @@ const CONFIRM_POLL_MS = 20;
 interface NodeRow extends QueryResultRow {
   readonly id: string;
   readonly version: string;
-  readonly command_version: number;
   readonly address: string | null;
   /** The time since the process's last heartbeat. */
   readonly silent_ms: number;
@@ -99,7 +97,7 @@ export class NodeRegistry implements HubProcesses {
       );
     } else await connection.query(`select pg_logical_emit_message(true, 'ctx-hub', '')`);
     this.allNodes = await connection.query<NodeRow>(
-      `select id, version, command_version, address, extract(epoch from now() - seen)::float8 * 1000 as silent_ms,
+      `select id, version, address, extract(epoch from now() - seen)::float8 * 1000 as silent_ms,
        extract(epoch from now())::float8 * 1000 as now_ms from ${schema}.nodes order by address, id`,
     );
     this.liveNodes = this.allNodes.filter(({ silent_ms }) => silent_ms < LIVE_MS);
@@ -199,14 +197,10 @@ export class NodeRegistry implements HubProcesses {
       id: node.id.slice(0, NODE_ID_LENGTH),
       isLive: true,
       address: getNodeName(node),
-      commandVersion: node.command_version,
     }));
   }
 
-  /**
-   * Raises an alert if the hubs run different versions. A temporary mismatch is normal during a rolling upgrade. At any
-   * other time, a mismatch means that a hub wasn't upgraded.
-   */
+  /** Raises an alert while a hub of another version runs, or for a moment after it was locked out. */
   alerts(): readonly AlertCause[] {
     const { localNode } = this;
     const mismatchedNodes = this.liveNodes.filter(

@@ -1,7 +1,7 @@
 /** Opens the PostgreSQL engine. Any number of stateless hub processes can share one database. */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { HubError, getErrorMessage, onHubError } from '../../../core/base/errors';
+import { HubError, onHubError } from '../../../core/base/errors';
 import type { DatabaseUrl } from '../../config/database-url';
 import type { LogEngine } from '../log-engine';
 import { openSharedEngine } from '../shared-log/shared-engine';
@@ -9,7 +9,7 @@ import { LogUnreachableError } from '../shared-log/shared-log';
 import { createProcessName, PgConnection } from './connection';
 import { NodeRegistry, type LocalNode } from './node-registry';
 import { PostgresLog } from './postgres-log';
-import { addMissingTables, openSchema } from './schema';
+import { addMissingTables, lockOutOlderHubs, type OpenedSchema, openSchema } from './schema';
 
 export interface PostgresEngineOptions {
   readonly url: DatabaseUrl;
@@ -25,18 +25,17 @@ export interface PostgresEngineOptions {
 const START_TIMEOUT_MS = 60_000;
 const START_RETRY_MS = 250;
 
-/**
- * Connects to the database for the first time, with retries.
- * @returns the hub ID
- */
-async function connectFirstTime({ url, localNode, warn, signal }: PostgresEngineOptions): Promise<string> {
+/** Connects to the database for the first time, with retries. */
+async function connectFirstTime({ url, localNode, warn, signal }: PostgresEngineOptions): Promise<OpenedSchema> {
   const deadline = performance.now() + START_TIMEOUT_MS;
-  let hubId = '';
+  let opened: OpenedSchema = { hubId: '', isOlder: false };
   const initialize = async (connection: PgConnection): Promise<void> => {
-    hubId = await openSchema(connection, url.schema, localNode !== undefined);
+    opened = await openSchema(connection, url.schema, localNode !== undefined);
+    // A backup must leave the running hubs alone.
+    if (localNode === undefined) return;
+    if (opened.isOlder) await lockOutOlderHubs(connection, url.schema);
     // A failure here is only a warning, because the hub works without the extra tables until it first needs one.
-    if (localNode !== undefined)
-      await addMissingTables(connection, url.schema).catch(onHubError(({ message }) => warn(message)));
+    await addMissingTables(connection, url.schema).catch(onHubError(({ message }) => warn(message)));
   };
   const nodeId = localNode?.id;
   const name = `${createProcessName(nodeId)} start`;
@@ -44,7 +43,7 @@ async function connectFirstTime({ url, localNode, warn, signal }: PostgresEngine
     try {
       const connection = await PgConnection.open(url.servers, { name, nodeId, warn, initialize });
       await connection.close();
-      return hubId;
+      return opened;
     } catch (error) {
       if (!(error instanceof LogUnreachableError)) throw error;
       if (performance.now() >= deadline) throw new HubError('unreachable', error.message, { cause: error });
@@ -67,21 +66,16 @@ function skipRepeats(warn: (message: string) => void): (message: string) => void
  * Opens the engine.
  * @throws HubError that explains why the hub can't start and what to do
  */
-export async function openPostgresEngine(options: PostgresEngineOptions): Promise<LogEngine> {
+export async function openPostgresEngine(options: PostgresEngineOptions): Promise<LogEngine & Partial<OpenedSchema>> {
   const { url, localNode, maxAuthAgeMs, crash } = options;
   // The server repeats its warnings for every connection.
   const warn = skipRepeats(options.warn);
-  const hubId = await connectFirstTime({ ...options, warn });
+  const { hubId, isOlder } = await connectFirstTime({ ...options, warn });
   const processes = new NodeRegistry(url.schema, localNode);
   const clock = { now: Date.now, monotonic: () => performance.now(), pause: (ms: number) => delay(ms) };
   const log = new PostgresLog(url, hubId, processes, warn);
   const engine = await openSharedEngine({ log, processes, maxAuthAgeMs, crash, clock });
-  if (localNode === undefined) return engine;
-
-  // If the database isn't writable now, the next client table change will record the required version.
-  await log.requireVersionFor(engine.clients.table).catch((error: unknown) => {
-    warn(`Cannot record the minimum hub version in the database: ${getErrorMessage(error)}`);
-  });
+  if (localNode === undefined) return { ...engine, isOlder };
 
   const announceClients = (): void => processes.announceClients(engine.clients.table.version);
   engine.onClients(announceClients);

@@ -7,7 +7,7 @@
 import type { Cursor } from '../../../core/model/protocol/log-line';
 import type { DatabaseUrl } from '../../config/database-url';
 import type { ClientTable } from '../../state/client-table';
-import { COMMAND_VERSION, getMinNodeVersion } from '../../state/commands';
+import { COMMAND_VERSION } from '../../state/commands';
 import type { LogLine } from '../../state/hub-state';
 import { StoredLine } from '../../store/log-reader';
 import {
@@ -29,6 +29,7 @@ import type { NodeRegistry } from './node-registry';
 import {
   ENTRY_COLUMNS,
   buildEntryRowsSql,
+  createNewerSchemaError,
   encodeClientChanges,
   EXTRA_TABLES,
   hasTable,
@@ -57,6 +58,7 @@ type PositionRow = Readonly<{
   sequence: string;
   digest: string;
   clients: string;
+  commands: number;
   own: string | null;
   read_only: boolean;
 }>;
@@ -75,12 +77,14 @@ class Statements implements LogStatements {
     this.read(async (connection) => {
       const { schema, hubId, nodes } = this.log;
       const [row] = await connection.query<PositionRow>(
-        `select sequence, digest, clients, (select digest from ${schema}.entries where sequence = $1) as own,
+        `select sequence, digest, clients, command_version as commands,
+           (select digest from ${schema}.entries where sequence = $1) as own,
            current_setting('transaction_read_only') = 'on' as read_only
-         from ${schema}.hub where id = $2 and command_version <= $3`,
-        [cursor.sequence, hubId, COMMAND_VERSION],
+         from ${schema}.hub where id = $2`,
+        [cursor.sequence, hubId],
       );
       if (row === undefined) return { head: cursor, clientsVersion: 0, isSameHistory: false };
+      if (row.commands > COMMAND_VERSION) throw createNewerSchemaError(schema);
       const isSameHistory = cursor.sequence === 0 || row.own === cursor.digest;
       // After a failover, the former primary still serves reads but can't commit. Attempt a write, which fails and
       // closes the connection if this server is the former primary. It also reports a read-only server at every poll.
@@ -101,7 +105,8 @@ class Statements implements LogStatements {
     // it.
     return this.write(
       `with moved as (
-         update ${schema}.hub set sequence = $1, digest = $2 where sequence = $3 and digest = $4
+         update ${schema}.hub set sequence = $1, digest = $2
+         where sequence = $3 and digest = $4 and command_version <= ${COMMAND_VERSION}
          returning pg_notify('${schema}', '')),
        put as (
          insert into ${schema}.entries (${ENTRY_COLUMNS}) select row.* from moved, ${buildEntryRowsSql(5)})
@@ -118,11 +123,11 @@ class Statements implements LogStatements {
     const putChanges = await prepareClientChanges(connection, schema, changes, { version: '$1', changes: '$3' });
     return this.write(
       `with moved as (
-         update ${schema}.hub set clients = $1, command_version = $4 where clients = $2
+         update ${schema}.hub set clients = $1 where clients = $2
          returning pg_notify('${schema}', '')),
        ${putChanges}
        select count(*)::int as moved from moved`,
-      [newTable.version, oldTable.version, encodeClientChanges(changes), getMinNodeVersion(newTable)],
+      [newTable.version, oldTable.version, encodeClientChanges(changes)],
     );
   };
 
@@ -280,15 +285,6 @@ export class PostgresLog implements SharedLog {
       if (!connection.isLost && connection.isInTransaction) await connection.run('rollback').catch(() => undefined);
     }
   };
-
-  /**
-   * Locks out hubs that are too old to enforce the restrictions on these clients' tokens. This is needed because ctx
-   * 0.1.0 issued restricted tokens without recording the version that they require.
-   */
-  async requireVersionFor(clients: ClientTable): Promise<void> {
-    const query = `update ${this.schema}.hub set command_version = $1 where command_version < $1 and clients = $2`;
-    await this.readPool.read((connection) => connection.query(query, [getMinNodeVersion(clients), clients.version]));
-  }
 
   readonly tryWriting = async (): Promise<void> => {
     // Insert rows and then raise an exception, which undoes the insert, so that no reader sees them. The probe uses the

@@ -12,10 +12,7 @@ import { lacksPrivilege, type PgConnection } from './connection';
 
 const FORMAT = 1;
 
-/**
- * Tables with the same columns as `clients`, for the rest of the client table. They are separate because earlier
- * versions assume that every row of `clients` is a client or a user.
- */
+/** Tables with the same columns as `clients`, for the rest of the client table. */
 export const EXTRA_TABLES = ['erased_lines', 'ended_sessions', 'shared_items'] as const;
 
 /** Serializes hubs that create tables at the same time. */
@@ -36,7 +33,7 @@ const buildSchemaSql = (schema: string, hubId: string, hasSchema: boolean): stri
   create table if not exists ${schema}.hub (
     one bool primary key default true check (one),
     format int not null, id text not null, sequence bigint not null, digest text not null, clients bigint not null,
--- The newest command version used in the clients table. Older processes must not read that table.
+-- The command version of the newest hub that has started. No older hub may use the schema.
     command_version int not null);
   create table if not exists ${schema}.entries (
     sequence bigint primary key, origin text not null, id text not null, type text not null, digest text not null,
@@ -49,7 +46,7 @@ const buildSchemaSql = (schema: string, hubId: string, hasSchema: boolean): stri
     id text primary key, version text not null, command_version int not null, address text, seen timestamptz not null);
   ${EXTRA_TABLES.map((table) => buildExtraTableSql(schema, table)).join(';')};
   insert into ${schema}.hub (format, id, sequence, digest, clients, command_version)
-    values (${FORMAT}, '${hubId}', 0, '${computeEmptyLogDigest(hubId, sha256)}', 0, 1) on conflict do nothing;
+    values (${FORMAT}, '${hubId}', 0, '${computeEmptyLogDigest(hubId, sha256)}', 0, ${COMMAND_VERSION}) on conflict do nothing;
   commit`;
 
 export async function hasTable(connection: PgConnection, table: string): Promise<boolean> {
@@ -57,12 +54,17 @@ export async function hasTable(connection: PgConnection, table: string): Promise
   return typeof row?.name === 'string';
 }
 
-/**
- * Opens the schema.
- * @param canCreate whether to create missing tables
- * @returns the hub ID
- */
-export async function openSchema(connection: PgConnection, schema: string, canCreate: boolean): Promise<string> {
+export const createNewerSchemaError = (schema: string): HubError =>
+  new HubError('unsupported_version', `The schema ${schema} was written by a newer hub. Upgrade ctx.`);
+
+export interface OpenedSchema {
+  readonly hubId: string;
+  /** Whether only hubs of an older version have used it. */
+  readonly isOlder: boolean;
+}
+
+/** @param canCreate whether to create missing tables */
+export async function openSchema(connection: PgConnection, schema: string, canCreate: boolean): Promise<OpenedSchema> {
   if (!(await hasTable(connection, `${schema}.hub`))) {
     if (!canCreate) throw new HubError('config', `No hub found in schema ${schema}. Check the database URL.`);
     const schemas = await connection.query('select where to_regnamespace($1) is not null', [schema]);
@@ -73,15 +75,20 @@ export async function openSchema(connection: PgConnection, schema: string, canCr
   );
   if (hub === undefined)
     throw new HubError('bad_data', `The table ${schema}.hub is empty. Restore the database from a backup.`);
-  if (hub.format === FORMAT && hub.commands <= COMMAND_VERSION) return hub.id;
-  const storedFormat = `${hub.format}.${hub.commands}`;
-  const supportedFormat = `${FORMAT}.${COMMAND_VERSION}`;
-  const message = `The schema ${schema} was written by a newer hub (format ${storedFormat}; this version supports ${supportedFormat}). Upgrade ctx.`;
-  throw new HubError('unsupported_version', message);
+  if (hub.format !== FORMAT || hub.commands > COMMAND_VERSION) throw createNewerSchemaError(schema);
+  return { hubId: hub.id, isOlder: hub.commands < COMMAND_VERSION };
+}
+
+/** Makes hubs of an older version exit, and keeps them from starting again. */
+export async function lockOutOlderHubs(connection: PgConnection, schema: string): Promise<void> {
+  await connection.query(
+    `update ${schema}.hub set command_version = $1 where command_version < $1 returning pg_notify('${schema}', '')`,
+    [COMMAND_VERSION],
+  );
 }
 
 /**
- * Creates the extra tables that don't exist yet. Earlier versions created each one only when they first needed it.
+ * Creates the extra tables that an older schema lacks.
  * @throws HubError if a table is missing, and can't be created
  */
 export async function addMissingTables(

@@ -18,8 +18,7 @@ import { toIndexedEntry } from '../../store/log-ranges';
 import { type LogLine, StoredLine } from '../../store/log-reader';
 import { resolveBatch, EngineLoop, type QueuedCommand } from '../batch';
 import { BEHIND_MESSAGE, Freshness } from '../freshness';
-import type { EngineStatus, LogEngine } from '../log-engine';
-import { getRequiredVersion, type RunningNode, rejectUnsupported } from '../node-versions';
+import type { EngineStatus, LogEngine, RunningNode } from '../log-engine';
 import { type LogStatements, type SharedLog, LogUnreachableError, withChanges } from './shared-log';
 
 /** The live hub processes that share the log. Only processes that accept clients have an address. */
@@ -29,8 +28,6 @@ export interface HubProcesses extends Pick<
 > {
   readonly describe: () => Pick<EngineStatus, 'engine' | 'database'>;
   readonly listRunningNodes: () => readonly RunningNode[];
-  /** Reloads the process list, which may be a few seconds old. Never rejects. */
-  readonly refresh: () => Promise<void>;
 }
 
 export interface SharedEngineOptions {
@@ -39,7 +36,7 @@ export interface SharedEngineOptions {
   /** After this long behind the log, all client tokens are rejected, because they may have been revoked. */
   readonly maxAuthAgeMs: number;
   readonly clock: Clock & { readonly pause: (ms: number) => Promise<void> };
-  /** Called when the log has been replaced. The process must exit and be restarted. */
+  /** Called when the log has been replaced or upgraded. The process must exit and be restarted. */
   readonly crash: (error: HubError) => void;
 }
 
@@ -122,7 +119,7 @@ class SharedEngine {
   readonly state: HubState;
   readonly loop = new EngineLoop({
     maxBatchBytes: MAX_BATCH_BYTES,
-    write: (batch) => this.write(batch),
+    write: (batch) => this.storeWithRetries(batch),
     finish: () => this.options.log.close(),
     monotonicNow: () => this.options.clock.monotonic(),
   });
@@ -252,7 +249,7 @@ class SharedEngine {
 
   /** Records why the log is unavailable. The process exits if the error is unexpected or the log has been replaced. */
   private handleLogError(error: unknown): void {
-    if (error instanceof HubError && error.code === 'diverged') this.options.crash(error);
+    if (error instanceof HubError && isFatal(error)) this.options.crash(error);
     else if (error instanceof HubError) this.logAlert = toAlertCause('database', error);
     else if (error instanceof LogUnreachableError) this.logAlert = { name: 'database', what: error.message };
     else throw error;
@@ -282,13 +279,6 @@ class SharedEngine {
 
     this.logAlert = undefined;
     this.freshness.confirmApplied(moment);
-  }
-
-  private async write(batch: readonly QueuedCommand[]): Promise<void> {
-    const { processes } = this.options;
-    // Refresh the process list, because a hub that is too old for these commands may have just started or stopped.
-    if (batch.some(({ command }) => getRequiredVersion(command) > 1)) await processes.refresh();
-    await this.storeWithRetries(rejectUnsupported(batch, processes.listRunningNodes(), this.state.clients));
   }
 
   /** Gives every command its result, or an error if the log stays unreachable for too long. */
@@ -327,7 +317,7 @@ class SharedEngine {
       for (const { reject } of batch) reject(error);
       throw error;
     }
-    if (error.code === 'diverged') this.options.crash(error);
+    if (isFatal(error)) this.options.crash(error);
     if (error.code === 'disk_full') this.writeAlert = toAlertCause('disk_full', error);
     if (error.code === 'store_failed') this.writeAlert = toAlertCause('database', error);
     // This attempt was rejected, but an earlier attempt may have succeeded.
@@ -374,6 +364,9 @@ class SharedEngine {
     return true;
   }
 }
+
+/** Whether the log was replaced, or a newer hub has taken it over. */
+const isFatal = ({ code }: HubError): boolean => code === 'diverged' || code === 'unsupported_version';
 
 function createUnreachableError(error: LogUnreachableError, mayHaveSucceeded: boolean): HubError {
   const outcomeWarning = mayHaveSucceeded ? 'The request may still take effect. ' : '';

@@ -11,8 +11,6 @@ export interface MirrorList {
   readonly mirrors: readonly MirrorStatus[];
   /** Missing in a report about single mirrors. */
   readonly organizations?: readonly OrganizationStatus[];
-  /** Why the nodes don't share their mirrors. */
-  readonly notice?: string | undefined;
 }
 
 const noParametersSchema = z.object({});
@@ -25,7 +23,6 @@ export function createOrganizationActions(
   const withOrganizations = async (statuses: readonly MirrorStatus[]): Promise<MirrorList> => ({
     mirrors: statuses,
     organizations: await organizations.list(),
-    notice: statuses.length === 0 ? undefined : mirrors.sharing.describeProblem(),
   });
   return {
     mirror_list: createAction(noParametersSchema, async () => withOrganizations(await mirrors.list())),

@@ -8,9 +8,8 @@
 
 import { HubError } from '../../../core/base/errors';
 import type { Membership, MirrorSettings, StoredMirror } from '../../data-dir/mirror-list';
-import type { Organization } from '../../data-dir/organization-list';
+import { type Organization, ORGANIZATION_LIST } from '../../data-dir/organization-list';
 import type { OrganizationAccess } from '../pass-context';
-import { createOrganizationKind } from '../sharing/list-kinds';
 import type { SharedState } from '../sharing/shared-state';
 import { StoredList } from '../sharing/stored-list';
 import { getCloneUrl, getRepositoryName, isSameAddress } from './address';
@@ -29,7 +28,7 @@ export class Organizations implements OrganizationAccess {
     private readonly sharing: SharedState,
     private readonly listMirrors: () => readonly StoredMirror[],
   ) {
-    this.list = new StoredList(createOrganizationKind(sharing, listMirrors), sharing);
+    this.list = new StoredList(ORGANIZATION_LIST, sharing);
   }
 
   load(): Promise<void> {
@@ -51,8 +50,8 @@ export class Organizations implements OrganizationAccess {
    * @throws HubError `config` if another node has changed it since
    */
   async claim(organization: Organization): Promise<Organization> {
-    const { isActive, nodeId } = this.sharing;
-    const claimed = isActive ? { ...organization, runner: nodeId, epoch: (organization.epoch ?? 0) + 1 } : organization;
+    const { isShared, nodeId } = this.sharing;
+    const claimed = isShared ? { ...organization, runner: nodeId, epoch: (organization.epoch ?? 0) + 1 } : organization;
     await this.list.update((all) => {
       if (all.find(({ url }) => isSameAddress(url, organization.url))?.epoch !== organization.epoch)
         throw createOutdatedError();

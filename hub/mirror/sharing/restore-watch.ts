@@ -8,7 +8,6 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
-import { onHubError } from '../../../core/base/errors';
 import { nodeDisk } from '../../data-dir/disk';
 import { NodeCopy } from '../../data-dir/node-copy';
 import { DATABASE_LOSS, SEEN_POSITION, type SeenPosition } from '../../data-dir/seen-database';
@@ -59,9 +58,7 @@ export class RestoreWatch {
     if (this.isRestored !== true) return;
     await this.pause();
     for (const group of this.listLostLines())
-      await executeCommand(this.state.engine, { kind: 'erased_lines', group }, 'applied').catch(
-        onHubError(() => undefined, 'unsupported_version'),
-      );
+      await executeCommand(this.state.engine, { kind: 'erased_lines', group }, 'applied');
 
     const { engine, dataDir } = this.state;
     const loss = await DATABASE_LOSS.read(nodeDisk, dataDir, engine.hubId);

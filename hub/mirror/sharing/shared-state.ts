@@ -1,7 +1,7 @@
 /**
  * This node's view of what the nodes of a cluster share about mirrors. Each mirror, organization and guide hold is a
- * `SharedItem` in the client table, which is replicated. The node also saves a copy of the items, because a rollback or
- * a restore can remove them from that table.
+ * `SharedItem` in the client table, which is replicated. The node also saves a copy of the items, because a database
+ * that goes back in time can lose them.
  */
 
 import { onHubError } from '../../../core/base/errors';
@@ -9,60 +9,60 @@ import { nodeDisk } from '../../data-dir/disk';
 import { SHARED_ITEMS } from '../../data-dir/shared-items-file';
 import { executeCommand, type LogEngine } from '../../engine/log-engine';
 import { putSharedItem } from '../../engine/shared-store';
-import { mergeSharedItems, MIRROR_PREFIX, MODE_KEY, type SharedItem } from '../../state/shared-items';
+import { mergeSharedItems, type SharedItem } from '../../state/shared-items';
+import { loadOnce } from './load-once';
 
 /** Matches the keys of the items that are worth saving. The others are of no use after a restart. */
-const LASTING_KEY = /^(?:mode$|(?:mirror|organization|hold) )/;
+const LASTING_KEY = /^(?:mirror|organization|hold) /;
+const isLasting = ({ key }: SharedItem): boolean => LASTING_KEY.test(key);
 
 export class SharedState {
-  /** Whether changes go to all nodes. If not, each node has only its own mirrors. */
-  isActive = false;
+  isLoaded = false;
   private saved: ReadonlyMap<string, SharedItem> = new Map();
   private merged:
     | { readonly source: readonly SharedItem[] | undefined; readonly items: Map<string, SharedItem> }
     | undefined;
 
+  /** @throws HubError if the migration can't finish yet. The node must then use none of the lists. */
+  readonly load = loadOnce(async () => {
+    this.saved = mergeSharedItems((await SHARED_ITEMS.read(nodeDisk, this.dataDir, this.engine.hubId)) ?? []);
+    this.merged = undefined;
+    await this.migrate(this);
+    this.isLoaded = true;
+  });
+
+  /** @param migrate moves lists that this node still has in files to the shared items */
   constructor(
     readonly engine: LogEngine,
     readonly dataDir: string,
+    private readonly migrate: (state: SharedState) => Promise<void>,
   ) {}
 
   get nodeId(): string | undefined {
     return this.engine.nodeId;
   }
 
-  get isEmpty(): boolean {
-    return [...this.listItems().keys()].every((key) => key === MODE_KEY);
-  }
-
-  async load(): Promise<void> {
-    this.saved = mergeSharedItems((await SHARED_ITEMS.read(nodeDisk, this.dataDir, this.engine.hubId)) ?? []);
-    this.merged = undefined;
+  /** False for a single hub, which keeps its lists in files. */
+  get isShared(): boolean {
+    return this.nodeId !== undefined;
   }
 
   /** Whether this node is the one to run a mirror or follow an organization. */
   isRunHere({ runner }: { readonly runner?: string | undefined }): boolean {
-    return !this.isActive || runner === this.nodeId;
-  }
-
-  /** The node that ran a mirror when it was last shared, unless the mirror has been replaced since. */
-  findLastRunner(project: string): unknown {
-    const { value } = this.listItems().get(`${MIRROR_PREFIX} ${project}`) ?? {};
-    const { publisher, runner } = Object(value) as Record<string, unknown>;
-    return publisher === this.engine.clients.findMirror(project)?.id ? runner : undefined;
+    return !this.isShared || runner === this.nodeId;
   }
 
   /** Returns the same map until an item changes. An item stays the same object until it does. */
   listItems(): ReadonlyMap<string, SharedItem> {
     const source = this.engine.clients.table.sharedItems;
     if (this.merged === undefined || this.merged.source !== source) {
-      const lasting = (source ?? []).filter(({ key }) => LASTING_KEY.test(key));
-      this.merged = { source, items: mergeSharedItems([...(this.merged?.items ?? this.saved).values()], lasting) };
+      const known = [...(this.merged?.items ?? this.saved).values(), ...(source ?? [])];
+      this.merged = { source, items: mergeSharedItems(known.filter(isLasting)) };
     }
     return this.merged.items;
   }
 
-  /** The items as they were when this node's files last were copies of them. */
+  /** The items in this node's copy. */
   listSaved(): ReadonlyMap<string, SharedItem> {
     return this.saved;
   }
@@ -78,15 +78,14 @@ export class SharedState {
     return stored !== base && stored?.by === this.nodeId ? stored : undefined;
   }
 
-  /** Lists what the client table has lost, in a rollback or when the database was restored. */
-  listLost(): readonly SharedItem[] {
-    const inTable = mergeSharedItems(this.engine.clients.table.sharedItems ?? []);
-    return [...this.listItems().values()].filter(({ key, revision }) => revision > (inTable.get(key)?.revision ?? 0));
-  }
-
+  /** Stores the items again that the client table has lost when its database went back in time. */
   async restoreLost(): Promise<void> {
+    const inTable = mergeSharedItems(this.engine.clients.table.sharedItems ?? []);
+    const lost = [...this.listItems().values()].filter(
+      ({ key, revision }) => revision > (inTable.get(key)?.revision ?? 0),
+    );
     await Promise.all(
-      this.listLost().map((item) =>
+      lost.map((item) =>
         executeCommand(this.engine, { kind: 'share', item, base: item.revision }, 'applied').catch(
           onHubError(() => undefined, 'id_conflict'),
         ),

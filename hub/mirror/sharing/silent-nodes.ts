@@ -26,7 +26,7 @@ export class SilentNodes {
   /** Call this every few seconds. */
   observe(runners: Iterable<string>): void {
     const nodes = this.engine.listRunningNodes?.() ?? [];
-    const live = new Set(nodes.filter(({ isLive }) => isLive === true).map(({ id }) => id));
+    const live = new Set(nodes.filter(({ isLive }) => isLive).map(({ id }) => id));
     // If this node is cut off from the cluster, every other node seems silent, so none is treated as such.
     const silent = new Set(this.engine.status().mayBeBehind === true ? [] : [...runners].filter((id) => !live.has(id)));
     for (const id of this.silentSince.keys()) if (!silent.has(id)) this.silentSince.delete(id);

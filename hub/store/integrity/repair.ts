@@ -115,7 +115,7 @@ export async function planRepair(options: RepairOptions) {
 
   const removedBytes = regions.reduce((sum, { length }) => sum + length, 0);
   const newMeta: Meta = {
-    format: DATA_FORMAT,
+    format: matchingMeta?.format ?? DATA_FORMAT,
     hub_id: hubId,
     created_at: matchingMeta?.created_at ?? recorded_at,
     // If there is a torn tail, the log doesn't end at the watermark. The hub truncates the tail on its next start.

@@ -1,5 +1,5 @@
 /**
- * Replays audit events that no `access_state` record covers, such as events from version 0.1.0. These events lack
+ * Replays audit events that no `access_state` record covers, such as those in the oldest logs. These events lack
  * detail, so replay disables every token that an event might have invalidated.
  */
 

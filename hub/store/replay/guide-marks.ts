@@ -23,8 +23,8 @@ export function replayGuideMarks(
     const guide = `${mark.project}/${mark.path}`;
     if (line.event === GUIDE_MARK && mark.mark === 'hidden') hideTimes.set(guide, line.at);
 
-    // A node logs old unhides again at each start, so an unhide may come after a hide that is newer. That happens during
-    // a rollback, when nodes don't share hides. Without this check, the restore would show the hidden guide.
+    // A node logs old unhides again at each start, so an unhide may come after a hide that is newer. That happens if
+    // the node hasn't received the hide yet. Without this check, the restore would show the hidden guide.
     const revision = line['revision'];
     const lastHideMs = Date.parse(hideTimes.get(guide) ?? backupTime);
     const isOutdatedUnhide = mark.mark === 'shown' && typeof revision === 'number' && revision < lastHideMs;

@@ -98,13 +98,10 @@ for (const engine of ENGINES)
 
     it("keep a repository in its organization when its page's address is given to another node", async () => {
       await second.run('mirror', `${acme.url}/web`, '--yes');
-      const { mirrors } = JSON.parse(fs.readFileSync(path.join(second.dataDir, 'mirrors.json'), 'utf8')) as {
-        mirrors: StoredMirror[];
+      const { items } = JSON.parse(fs.readFileSync(path.join(second.dataDir, 'shared-items.json'), 'utf8')) as {
+        items: { key: string; value: StoredMirror }[];
       };
-      assert.deepEqual(
-        mirrors.map(({ project, member }) => [project, member?.organization]),
-        [['web', acme.url]],
-      );
+      assert.equal(items.find(({ key }) => key === 'mirror web')?.value.member?.organization, acme.url);
     });
 
     it('accept a sign-in code on any node, once', async () => {
@@ -177,26 +174,6 @@ for (const engine of ENGINES)
       await Promise.all(nodes.all.map(({ clock }) => clock.jump(CHECK_INTERVAL_MS)));
       await until('no node has the commit', () => listHolders(unseen).length === 0, 90_000);
       await runner.run('mirror', '--remove', 'leak');
-    });
-
-    it("name a mirror's node while a rollback is prepared", async () => {
-      await second.run('prepare-rollback');
-      const node = new RegExp(`node ${runner.hub.address}\\b`);
-      await second.waitFor(/shop: run by another node/, 'mirror');
-      assert.match(await second.run('mirror'), node);
-      for (const command of [
-        ['redact', 'shop/docs/a.md'],
-        ['mirror', '--project', 'shop', '--no-guides'],
-        ['mirror', '--allow', 'shop/docs/key.md'],
-        ['mirror', '--reread'],
-        ['mirror', '--now'],
-      ]) {
-        const { code, stderr } = await hubCommand(second.dataDir, ...command);
-        assert.notEqual(code, 0);
-        assert.match(stderr, node);
-      }
-      await second.run('prepare-rollback', '--cancel');
-      await nodes.waitForGuides('shop/a shop/key web/a');
     });
 
     it('serve the pages that an operator has added to a repository of an organization', async () => {

@@ -4,7 +4,6 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { findListed } from '../../../hub/commands/mirror-allow';
 import { MirrorGuideMarker } from '../../../hub/mirror/mark-guides';
-import { createMirrorActions } from '../../../hub/mirror/mirror-actions';
 import { ALL_GUIDES } from '../../../hub/state/guide-holds';
 import { hasGit, removeTempDirs } from '../../support/processes';
 import { secretSamples } from '../../support/secret-samples';
@@ -218,12 +217,5 @@ describe('the nodes that follow a mirror (needs Git)', function () {
     assert.equal(findListed(own, 'shop/docs/key.md').file, 'docs/key.md');
     assert.throws(() => findListed(own, 'shop/docs/a.md'), /No mirror holds back/);
     assert.throws(() => findListed(followed, 'shop/docs/key.md'), /hasn't read .* Run this command on node one/);
-  });
-
-  it('name the mirrors that no running node would keep in a rollback', async () => {
-    const [runner, follower] = hub.runners;
-    follower.stoppedIds = [runner.id];
-    const prepared = await createMirrorActions(follower.service)['prepare_rollback']?.({ cancel: false });
-    assert.deepEqual(prepared, { isNeeded: true, silent: [], unattended: ['shop'] });
   });
 });

@@ -17,7 +17,8 @@ import { Organizations } from '../../../hub/mirror/organization/organizations';
 import type { PassContext } from '../../../hub/mirror/pass-context';
 import { SharedState } from '../../../hub/mirror/sharing/shared-state';
 import { MirrorAdmin } from '../../../hub/server/mirror-admin';
-import { type Command, COMMAND_VERSION } from '../../../hub/state/commands';
+import type { Command } from '../../../hub/state/commands';
+import { shareLists } from '../../../hub/upgrade/share-lists';
 import { CTX, tempDir } from '../../support/processes';
 
 const NODE_IDS = ['one', 'two', 'three'];
@@ -30,8 +31,6 @@ export class Runner {
   link: Link = 'up';
   /** The writes that a link holds back. */
   heldKind: Command['kind'] = 'publish';
-  /** The nodes that this one doesn't list, as on PostgreSQL once they have stopped. */
-  stoppedIds: readonly string[] = [];
   private store!: GuideStore;
   private readonly dataDir = tempDir('ctx-runner');
   private heldWrites: { readonly deliver: () => Promise<unknown>; readonly drop: () => void }[] = [];
@@ -55,11 +54,10 @@ export class Runner {
       ...shared,
       nodeId: this.id,
       listRunningNodes: () =>
-        NODE_IDS.filter((id) => !this.stoppedIds.includes(id)).map((id) => ({
+        NODE_IDS.map((id) => ({
           id,
           address: id,
           isLive: true,
-          commandVersion: COMMAND_VERSION,
         })),
       propose: (command) => this.propose(command),
       onClients: (listener) => void this.listeners.push(listener),
@@ -79,7 +77,7 @@ export class Runner {
       mirrorAdmin: new MirrorAdmin({ engine, audit } as never, () => false),
     } as unknown as PassContext['hub'];
     this.store = new GuideStore(this.dataDir, engine.clients, () => undefined);
-    const state = new SharedState(engine, this.dataDir);
+    const state = new SharedState(engine, this.dataDir, shareLists);
     const organizations = new Organizations(state, () => this.service.listPublishing());
     this.service = new MirrorService(hub, organizations, this.store, state, pino({ enabled: false }));
     await this.service.prepare();

@@ -59,7 +59,12 @@ export const mirrorPassMutants = [
   {
     name: "takeover: an upgrade imports a former runner's settings",
     tests: ['test/unit/hub/mirror/sharing.test.ts'],
-    edits: [['createMirrorKind', 'engine.clients.findMirror(mirror.project)?.id === mirror.publisher', 'true']],
+    edits: [['isCurrentMirror', 'engine.clients.findMirror(mirror.project)?.id === mirror.publisher', 'true']],
+  },
+  {
+    name: 'upgrade: a crash makes a deleted file pass for an emptied list',
+    tests: ['test/integration/modules/hub/share-lists.test.ts'],
+    edits: [['shareLists', 'await state.save();', '']],
   },
   {
     name: 'archive: a restricted reader learns the names of all archived projects',

@@ -893,8 +893,8 @@ export const mutants = [
       "a writer gets an operator's project limit",
       '40 new projects',
       'ClientAdmin.proposeRegistration',
-      "?.role !== 'operator'",
-      ' === undefined',
+      "?.role === 'operator'",
+      ' !== undefined',
     ],
     [
       'a failed invitation rotates a token',
@@ -941,39 +941,15 @@ export const mutants = [
     edits: [edit],
   })),
   {
-    name: 'issues a repository token that an old node does not restrict',
-    tests: ['test/compat/mixed-cluster.test.ts'],
-    edits: [['getClientMinVersion', 'isRepository ||', '']],
+    name: 'talks to a node of another version',
+    tests: ['test/integration/conformance/engine/raft-cluster.test.ts'],
+    grep: 'its own version',
+    edits: [['findVersionMismatch', 'local.commandVersion === peer.commandVersion', 'true']],
   },
   {
-    name: 'registers a guest that an old node does not restrict',
-    tests: ['test/compat/mixed-cluster.test.ts'],
-    edits: [['getClientMinVersion', 'record.is_guest === true', 'false']],
-  },
-  {
-    name: 'leaves a user record behind when an agent token is rejected',
-    tests: ['test/compat/mixed-cluster.test.ts'],
-    edits: [['PeopleAdmin.invite', 'minVersion = RESTRICTED_TOKEN_VERSION', 'minVersion = undefined']],
-  },
-  {
-    name: "lets an old node approve all of a user's clients",
-    tests: ['test/compat/mixed-cluster.test.ts'],
-    edits: [['ClientAdmin.grant', 'this.wouldLeavePending(clientId, change)', 'false']],
-  },
-  {
-    name: 'assumes that an unreachable node is upgraded',
-    tests: ['test/compat/mixed-cluster.test.ts'],
-    edits: [['MemberDirectory.listRunningNodes', 'this.getRequiredVersion()', 'this.commandVersion']],
-  },
-  {
-    name: 'connects to an old node although restricted tokens exist',
-    tests: ['test/compat/mixed-cluster.test.ts'],
-    edits: [['MemberDirectory.findVersionProblem', 'requiredVersion === 1', 'true']],
-  },
-  {
-    name: 'lets an old hub open a database with an agent token',
-    tests: ['test/integration/postgres/mixed-versions.test.ts'],
-    edits: [['getMachineMinVersion', 'is_agent === true', 'false']],
+    name: 'lets an older hub start in a data directory that this one has used',
+    tests: ['test/integration/hub/data-format.test.ts'],
+    edits: [['openStore', 'meta.format < DATA_FORMAT', 'false']],
   },
   {
     name: 'omits the read limits of agents from the client list',
@@ -981,9 +957,10 @@ export const mutants = [
     edits: [['listAgents', 'is_agent === true', 'false']],
   },
   {
-    name: 'writes data to PostgreSQL that an older hub cannot read',
+    name: 'lets an older hub keep using its database',
     tests: ['test/integration/postgres/database-outages.test.ts'],
-    edits: [['findVersionError', 'node.commandVersion < version', 'false']],
+    grep: 'locks out older hubs',
+    edits: [['connectFirstTime', 'opened.isOlder', 'false']],
   },
   {
     name: 'sends the full history to a new client that requests recent entries',

@@ -326,7 +326,7 @@ const MUTANTS = [
     name: 'repair turns: a hub keeps its turn',
     tests: LOSSES,
     grep: 'can be stopped meanwhile',
-    edits: [['repairInTurn', 'revision !== undefined', 'false']],
+    edits: [['repairInTurn', 'TURN_KEY, undefined, revision', 'TURN_KEY, true, revision']],
   },
   {
     name: 'repair turns: a hub repeats what it found before its turn',

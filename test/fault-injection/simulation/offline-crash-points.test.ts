@@ -179,7 +179,7 @@ describe('repair, backup and startup crash points', () => {
     }
     const { hubId, clients, marks } = engine;
     const to = { disk, target: '/srv/copy', key: undefined, now: new Date(0) };
-    await backUpLines({ ...to, hubId, clients: clients.table, lines: lines(), marks });
+    await backUpLines({ ...to, format: 3, hubId, clients: clients.table, lines: lines(), marks });
     assert.doesNotMatch(textOf(disk.peek('/srv/copy/entries.jsonl')), /Title of 3/);
     await engine.close();
   });

@@ -9,7 +9,7 @@ import { HubError } from '../../../core/base/errors';
 import type { LogEngine } from '../../../hub/engine/log-engine';
 import { openSharedEngine } from '../../../hub/engine/shared-log/shared-engine';
 import { type LogStatements, LogUnreachableError } from '../../../hub/engine/shared-log/shared-log';
-import { type Command, COMMAND_VERSION } from '../../../hub/state/commands';
+import type { Command } from '../../../hub/state/commands';
 import { idOf } from '../../integration/conformance/engine/recorder';
 import { entry, publish, record } from '../../support/entries';
 import { checkHistory, type Listening, type Operation, type Told } from '../../support/history';
@@ -87,8 +87,7 @@ class World {
           addresses: () => [],
           otherAddresses: () => [],
           handOver: () => Promise.resolve(),
-          refresh: () => Promise.resolve(),
-          listRunningNodes: () => [{ address: name, commandVersion: COMMAND_VERSION }],
+          listRunningNodes: () => [{ id: name, address: name, isLive: true }],
           alerts: () => [],
         },
         maxAuthAgeMs: Infinity,

@@ -3,16 +3,22 @@
  */
 
 import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
 import { mock } from 'node:test';
 import { Client } from 'pg';
 import { HubError } from '../../../core/base/errors';
+import { DATA_FORMAT } from '../../../hub/data-dir/meta-file';
 import type { LogEngine } from '../../../hub/engine/log-engine';
 import { formatAlert } from '../../../hub/monitoring/alerts';
+import { COMMAND_VERSION } from '../../../hub/state/commands';
 import { useManualClock } from '../../support/clocks';
 import { entry, publish, record } from '../../support/entries';
+import { backupTarget, hubCommand } from '../../support/hub-log';
 import { type LabHub, linesIn, openLabHub } from '../../support/postgres-lab';
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
-import { removeTempDirs, until } from '../../support/processes';
+import { removeTempDirs, tempDir, until } from '../../support/processes';
+import { succeeded } from '../../support/projects';
 import { TcpProxy } from '../../support/tcp-proxy';
 
 describe('when PostgreSQL fails (not run where there is none: install the package postgresql)', () => {
@@ -178,28 +184,41 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
     }
   });
 
-  it('no hub writes data that a running older hub cannot read, and an older hub that starts later is rejected', async () => {
+  it('locks out older hubs at its start, but not for a backup, and names one that still runs', async () => {
+    const readVersion = async (): Promise<unknown> =>
+      (await server.ask(`select command_version from ${schema}.hub`))[0]?.['command_version'];
     await open();
-    await server.ask(
-      `insert into ${schema}.nodes values ('old', '0.0.1', 0, 'ws://old:9900', now() + interval '1 hour')`,
-    );
-    const register = { kind: 'register', record: record('1') } as const;
+    await server.ask(`update ${schema}.hub set command_version = 6;
+      insert into ${schema}.nodes values ('old', '0.0.1', 6, 'ws://old:9900', now() + interval '1 hour')`);
+
+    const urlFile = path.join(tempDir('ctx-url'), 'database.url');
+    fs.writeFileSync(urlFile, server.url(schema), { mode: 0o600 });
+    const readBackupFormat = async (): Promise<unknown> => {
+      const backup = backupTarget();
+      succeeded(await hubCommand(tempDir('ctx-node'), 'backup', backup, '--engine-url-file', urlFile));
+      return (JSON.parse(fs.readFileSync(path.join(backup, 'meta.json'), 'utf8')) as { format: number }).format;
+    };
+    assert.deepEqual([await readBackupFormat(), await readVersion()], [2, 6]);
+
     const { engine } = await open();
-    await assert.rejects(engine.propose(register), {
-      code: 'unsupported_version',
-      message: /at ws:\/\/old:9900 runs an older/,
-    });
+    assert.equal((await engine.propose({ kind: 'register', record: record('1') })).kind, 'registered');
+    assert.deepEqual([await readBackupFormat(), await readVersion()], [DATA_FORMAT, COMMAND_VERSION]);
     assert.match(
       engine.alerts().map(formatAlert).join(),
       /different versions: this one runs ctx 0\.0\.0, ws:\/\/old:9900 runs ctx 0\.0\.1\./,
     );
-    await server.ask(`delete from ${schema}.nodes where id = 'old'`);
-    const updated = await open();
-    assert.equal((await updated.engine.propose(register)).kind, 'registered');
-    // Simulate a newer hub.
+  });
+
+  it('taken over by a newer hub: the hub writes nothing more, exits and says why', async () => {
+    const { engine, crashes } = await open();
+    await store(engine, 'before');
     await server.ask(`update ${schema}.hub set command_version = 99`);
-    await until('the older hub ends', () => updated.crashes[0]);
-    await assert.rejects(open(), { code: 'unsupported_version', message: /written by a newer hub/ });
+    const refusal = { code: 'unsupported_version', message: /written by a newer hub\. Upgrade ctx/ };
+    await assert.rejects(store(engine, 'after'), refusal);
+    assert.match(String(await until('the hub ends', () => crashes[0])), refusal.message);
+    await assert.rejects(open(), refusal);
+    assert.deepEqual(await ids(), ['before']);
+    assert.deepEqual(await server.ask(`select command_version from ${schema}.hub`), [{ command_version: 99 }]);
   });
 
   it('restored to an older state: the hub exits and reports why', async () => {

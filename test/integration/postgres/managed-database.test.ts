@@ -14,6 +14,7 @@ import { PostgresLog } from '../../../hub/engine/postgres/postgres-log';
 import { makeAuthority, makePair, type Authority } from '../../support/certificates';
 import { hubCommand, published } from '../../support/hub-log';
 import { registerClient, startHub, type HubProcess } from '../../support/hub-process';
+import { MirroredRepository } from '../../support/mirrored-repository';
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
 import { removeTempDirs, start as startProcess, tempDir, until, userEnv } from '../../support/processes';
 import { succeeded } from '../../support/projects';
@@ -103,8 +104,11 @@ describe('managed PostgreSQL (not run where there is none: install the package p
       revoke temporary on database postgres from public`);
     return server.url(name).replace('ctx@', `${name}@`);
   }
-  const startAs = (url: string): Promise<HubProcess> =>
-    startHub({ env: { CTX_HUB_ENGINE: 'postgres', CTX_HUB_ENGINE_URL: url } });
+  const startAs = (url: string, dataDir?: string): Promise<HubProcess> =>
+    startHub({ ...(dataDir && { dataDir }), env: { CTX_HUB_ENGINE: 'postgres', CTX_HUB_ENGINE_URL: url } });
+
+  const addMirror = async (hub: HubProcess) =>
+    hubCommand(hub.dataDir, 'mirror', (await MirroredRepository.create('shop')).remote, '--yes');
 
   it('needs no CREATE privilege once its tables exist', async () => {
     const url = await createUser('limited');
@@ -119,7 +123,7 @@ describe('managed PostgreSQL (not run where there is none: install the package p
     ]);
     await session.close();
     succeeded(await hubCommand(hub.dataDir, 'redact', 'alpha/e-1'));
-    succeeded(await hubCommand(hub.dataDir, 'prepare-rollback'));
+    succeeded(await addMirror(hub));
     await hub.stop();
     for (const table of ['erased_lines', 'shared_items'])
       assert.notDeepEqual(await server.ask(`table limited.${table}`), [], table);
@@ -138,10 +142,12 @@ describe('managed PostgreSQL (not run where there is none: install the package p
     const hub = await startAs(url);
     const advice = /grant create on schema upgraded to/;
     assert.match(hub.process.stdout() + hub.process.stderr(), advice);
-    assert.match((await hubCommand(hub.dataDir, 'prepare-rollback')).stderr, advice);
+    assert.match((await addMirror(hub)).stderr, advice);
     await hub.stop();
     await server.ask('grant create on schema upgraded to upgraded');
-    await (await startAs(url)).stop();
-    assert.deepEqual(await server.ask('table upgraded.shared_items'), []);
+    const restarted = await startAs(url, hub.dataDir);
+    assert.match(succeeded(await hubCommand(hub.dataDir, 'mirror')).stdout, /^shop: /m);
+    await restarted.stop();
+    assert.notDeepEqual(await server.ask('table upgraded.shared_items'), []);
   });
 });

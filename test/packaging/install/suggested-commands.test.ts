@@ -25,10 +25,7 @@ const WHOLE = /["`\u201c]ctx ([a-z][^"`\u201d\n<>$\u2026{}|\\]*)["`\u201d]/g;
  */
 const ELSEWHERE: readonly (readonly [why: string, commands: RegExp])[] = [
   ['goes on until it is ended', /^(?:mcp|lsp|open|connection listen|hub status --watch)/],
-  [
-    'starts, stops or replaces a hub',
-    /^hub (?:start|stop|recover|restore|repair|move|import|stepdown|prepare-rollback|token)/,
-  ],
+  ['starts, stops or replaces a hub', /^hub (?:start|stop|recover|restore|repair|move|import|stepdown|token)/],
   [
     'names an entry, person, file or node of an example',
     /\d{2}|[A-Z]{2}|ada|lena|mallory|helper|reviewer|shop|billing|jobs\.md|\.csv|\.ts|\/mnt/,

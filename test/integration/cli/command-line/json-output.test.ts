@@ -307,7 +307,6 @@ const ROWS: Readonly<Record<string, Row>> = {
   'hub client grant': { kind: 'client_access', run: onFirstClient('grant', '--all'), wrong: ['nobody', '--all'] },
   'hub client revoke': { kind: 'client_revoked', run: onFirstClient('revoke'), wrong: ['nobody'] },
   'hub token rotate': { kind: 'admin_token', run: onHub('token', 'rotate') },
-  'hub prepare-rollback': { kind: 'hub_rollback', run: onHub('prepare-rollback') },
   'hub verify': { kind: 'hub_verify', run: onHub('verify') },
   'hub backup': {
     kind: 'hub_backup',

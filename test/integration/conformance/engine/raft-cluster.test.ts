@@ -1,4 +1,4 @@
-/** Tests edge cases in a three-node cluster, such as overload, and commands that one outdated node doesn't support. */
+/** Tests edge cases in a three-node cluster, such as overload, and a node of another version. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -6,6 +6,8 @@ import path from 'node:path';
 import { HubError } from '../../../../core/base/errors';
 import { MemberDirectory } from '../../../../hub/cluster/member-directory';
 import { MAX_QUEUED_BYTES } from '../../../../hub/engine/batch';
+import { formatAlert } from '../../../../hub/monitoring/alerts';
+import { COMMAND_VERSION } from '../../../../hub/state/commands';
 import { freePorts } from '../../../support/cluster-processes';
 import { entry, publish, record } from '../../../support/entries';
 import { LabNode } from '../../../support/lab-node';
@@ -68,34 +70,60 @@ describe('three nodes in one process', () => {
     assert.ok(slow.engine.clients.findActive(client.id));
   });
 
-  it('rejects a command that one node is too old for, and identifies that node, until it is upgraded', async () => {
-    const [old, ...others] = nodes;
-    assert.ok(old !== undefined);
-    await Promise.all([old.open(peers, { commandVersion: 0 }), ...others.map((node) => node.open(peers))]);
-    await leader();
-    for (const node of nodes) {
-      const outcome = await until('somebody leads', async () => {
-        const told = await outcomeOf(node, 'too-new');
-        return told.startsWith('no_leader') ? undefined : told;
-      });
-      assert.match(outcome, /^unsupported_version refused: The node at 127\S+ runs an older ctx/);
-      assert.ok(outcome.includes(old.address));
-    }
-    // If the outdated node created the cluster, no other node can become leader until it has received that node's
-    // snapshot.
-    const hasJoined = ({ engine }: LabNode): boolean => engine.alerts().every(({ name }) => name !== 'membership');
-    await until('all have joined', () => nodes.every(hasJoined), 60_000);
-    // An offline node's last known version still limits which commands the cluster accepts, even if most nodes are
-    // newer.
-    await old.close();
-    await until(
-      'the others lead',
-      async () => (await outcomeOf(await leader(), 'still')).startsWith('unsupported'),
-      60_000,
-    );
-    await old.open(peers);
-    await until('it is updated', async () => (await outcomeOf(await leader(), 'now')) === 'published', 60_000);
-    for (const node of nodes) assert.doesNotMatch(node.log(), /too-new|still/);
+  it('talks only to nodes of its own version, says which to upgrade, and loses nothing', async () => {
+    const [first, second, third] = nodes;
+    assert.ok(first !== undefined && second !== undefined && third !== undefined);
+    const upgrade = async (node: LabNode): Promise<void> => {
+      await node.close();
+      await node.open(peers, { commandVersion: COMMAND_VERSION + 1 });
+    };
+    const store = (node: LabNode, id: string): Promise<boolean> =>
+      until(`${id} is stored`, async () => (await outcomeOf(node, id)) === 'published', 60_000);
+    const alertsOf = (node: LabNode, alertName: string): string =>
+      node.engine
+        .alerts()
+        .filter(({ name }) => name === alertName)
+        .map(formatAlert)
+        .join('\n');
+    await Promise.all(nodes.map((node) => node.open(peers)));
+    await store(first, 'before');
+    await until('all have joined', () => nodes.every(({ opened }) => opened?.engine.head().sequence === 1), 60_000);
+
+    await upgrade(first);
+    await store(second, 'meanwhile');
+    const outdated = [second.address, third.address].sort().join(', ');
+    await until('it names the others', () => alertsOf(first, 'versions').includes(`older ctx: ${outdated}.`));
+    await until('the others name it', () => alertsOf(second, 'versions').includes(`newer ctx: ${first.address}.`));
+    assert.match(alertsOf(second, 'versions'), /Upgrade this node/);
+    assert.equal(first.engine.head().sequence, 1);
+    // Removing the others, or recovering without them, would lose what they have stored meanwhile.
+    assert.doesNotMatch(first.engine.alerts().map(formatAlert).join(), /recover|remove|missing/);
+
+    await upgrade(second);
+    await store(first, 'after');
+    await upgrade(third);
+    await until('all are healthy', () => nodes.every(({ engine }) => engine.alerts().length === 0), 60_000);
+    await until('all have everything', () => nodes.every((node) => /before[^]*meanwhile[^]*after/.test(node.log())));
+  });
+
+  it('neither founds a cluster with a node of another version, nor adds one', async () => {
+    const [first, second] = nodes;
+    assert.ok(first !== undefined && second !== undefined);
+    await first.open([first.address]);
+    const canceling = new AbortController();
+    const warnings: string[] = [];
+    const waiting = second.open([first.address, second.address], {
+      commandVersion: COMMAND_VERSION - 1,
+      signal: canceling.signal,
+      warn: (message) => void warnings.push(message),
+    });
+    await until('it says why it waits', () => warnings.some((text) => text.includes(`upgrade ${second.address}`)));
+
+    const adding = (await leader()).opened?.cluster.admin.run({ action: 'add', address: second.address });
+    await assert.rejects(adding ?? Promise.resolve(), { code: 'unsupported_version', message: /Nothing was changed/ });
+    canceling.abort();
+    await assert.rejects(waiting, { code: 'going_away' });
+    assert.deepEqual(first.engine.addresses(), [first.address]);
   });
 
   it('does not block commands for a node that has been offline since the others started', async () => {
@@ -179,7 +207,7 @@ describe('a node that hears from a node that it doesn’t know', () => {
     address = `127.0.0.1:${port}`;
     const identity = { cluster: 'ours', node: 1, uid: 'uid-1', address };
     const node = { identity, contacts: [], formerClusters: [], replacedBy: undefined };
-    directory = new MemberDirectory(node, 'secret', 1, () => 1);
+    directory = new MemberDirectory(node, 'secret', 1);
   });
   afterEach(() => directory.close());
 

@@ -23,6 +23,10 @@ const info: MemberInfo = {
   free_bytes: 1,
   sync_ms: 3,
   matches: [],
+  last: { term: 3, index: 0 },
+  stalled: false,
+  time_ms: 0,
+  history: { term: 3, digest: '', access: '', differs_from: [] },
 };
 const why = (head: number, more: Partial<MemberInfo>, roundTripMs: number): string | undefined => {
   const member = { id: 2, address: info.address, info: { ...info, ...more } };

@@ -25,13 +25,17 @@ const LEADER: MemberInfo = {
   free_bytes: 1,
   sync_ms: 3,
   matches: [],
+  last: { term: 3, index: 0 },
+  stalled: false,
+  time_ms: 0,
+  history: { term: 3, digest: '', access: '', differs_from: [] },
 };
 
 describe('FM-65: alerts about other nodes', () => {
   const stopClock = useManualClock();
 
   /** @param positions the leader's and the follower's position at each poll */
-  async function listAlerts(positions: readonly (readonly [number, number])[], isOlder = false): Promise<string> {
+  async function listAlerts(positions: readonly (readonly [number, number])[]): Promise<string> {
     const clock = stopClock();
     let responses: readonly MemberResponse[] = [];
     const directory = {
@@ -46,10 +50,10 @@ describe('FM-65: alerts about other nodes', () => {
     );
     monitor.start();
     for (const [head, position] of positions) {
-      const follower = { ...LEADER, node: 2, version: '0.2.0', applied: position, sequence: position };
+      const follower = { ...LEADER, node: 2, applied: position, sequence: position };
       responses = [
         { id: 1, address: 'one:1', info: { ...LEADER, applied: head, sequence: head } },
-        { id: 2, address: 'two:2', info: follower, isOlder },
+        { id: 2, address: 'two:2', info: follower },
       ];
       await clock.advance(2_000);
       await monitor.poll();
@@ -77,34 +81,6 @@ describe('FM-65: alerts about other nodes', () => {
         [300, 30],
       ]),
       /^node_lagging: Node 2 \(two:2\).* 270 entries behind/,
-    );
-  });
-
-  it('names the version of an older node that has stopped, even one entry behind', async () => {
-    assert.match(
-      await listAlerts(
-        [
-          [11, 10],
-          [11, 10],
-          [11, 10],
-        ],
-        true,
-      ),
-      /^node_lagging: .*runs ctx 0\.2\.0/,
-    );
-  });
-
-  it("doesn't blame the version of an older node that is only slow", async () => {
-    assert.doesNotMatch(
-      await listAlerts(
-        [
-          [100, 10],
-          [200, 20],
-          [300, 30],
-        ],
-        true,
-      ),
-      /0\.2\.0/,
     );
   });
 });

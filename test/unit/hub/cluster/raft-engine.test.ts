@@ -33,7 +33,6 @@ function follower(...answers: readonly [Answer, ...Answer[]]): Follower {
       return (asked > MOST_ASKED ? silence : answer)();
     },
     isOpen: (node) => node !== 0,
-    listRunningNodes: () => [{ address: '127.0.0.1:1', commandVersion: 1 }],
     describeUnreachable: () => '',
   });
   const follow = (leader: number): void => {

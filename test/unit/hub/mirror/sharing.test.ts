@@ -4,12 +4,12 @@ import assert from 'node:assert/strict';
 import { HubError } from '../../../../core/base/errors';
 import type { StoredMirror } from '../../../../hub/data-dir/mirror-list';
 import type { Organization } from '../../../../hub/data-dir/organization-list';
-import { createHoldKind, createMirrorKind, createOrganizationKind } from '../../../../hub/mirror/sharing/list-kinds';
 import type { SharedState } from '../../../../hub/mirror/sharing/shared-state';
 import { NO_CLIENTS } from '../../../../hub/state/client-table';
 import type { GuideHold } from '../../../../hub/state/guide-holds';
 import { HubState } from '../../../../hub/state/hub-state';
 import { withSharedItem } from '../../../../hub/state/shared-items';
+import { mergeHolds, mergeMirrors, mergeOrganizations } from '../../../../hub/upgrade/merge-lists';
 
 const onNode = (nodeId: string) =>
   ({ nodeId, engine: { clients: { findMirror: () => ({ id: 'current' }) } } }) as unknown as SharedState;
@@ -25,9 +25,9 @@ const hold = (path: string, fields: Partial<GuideHold> = {}): GuideHold => ({
 describe("merging a node's files into what the nodes share", () => {
   it("takes the current runner's settings, and never a former one's", () => {
     const current = (shared: readonly StoredMirror[]) =>
-      createMirrorKind(onNode('one')).merge(shared, [mirror('current', { guides: false })], []);
+      mergeMirrors(onNode('one'), shared, [mirror('current', { guides: false })]);
     const former = (shared: readonly StoredMirror[]) =>
-      createMirrorKind(onNode('two')).merge(shared, [mirror('replaced', { guides: true })], []);
+      mergeMirrors(onNode('two'), shared, [mirror('replaced', { guides: true })]);
     for (const merged of [former(current([])), current(former([])), current(current([]))])
       assert.deepEqual(merged, [mirror('current', { guides: false, runner: 'one' })]);
   });
@@ -35,26 +35,23 @@ describe("merging a node's files into what the nodes share", () => {
   it("doesn't bring back an organization that another node has removed or taken over", () => {
     const own = [{ url: 'https://example.org/acme', runner: 'one' } as Organization];
     const taken = own.map((organization) => ({ ...organization, runner: 'two' }));
-    const { merge } = createOrganizationKind(onNode('one'), () => []);
-    assert.deepEqual(merge([], own, own), []);
-    assert.deepEqual(merge(taken, own, own), taken);
+    for (const shared of [[], taken])
+      assert.deepEqual(mergeOrganizations('one', [], { shared, file: own, before: own }), shared);
   });
 
   it("keeps every node's holds, except those that the runner has lifted", () => {
     const before = [hold('lifted.md'), hold('erased.md', { cause: 'redacted' })];
     const shared = [...before, hold('theirs.md')];
     const listPaths = (ownMirrors: readonly StoredMirror[]): string[] =>
-      createHoldKind(() => ownMirrors)
-        .merge(shared, [hold('new.md')], before)
-        .map(({ path }) => path);
+      mergeHolds(ownMirrors, { shared, file: [hold('new.md')], before }).map(({ path }) => path);
     assert.deepEqual(listPaths([mirror('current')]), ['erased.md', 'theirs.md', 'new.md']);
     assert.deepEqual(listPaths([]), ['lifted.md', 'erased.md', 'theirs.md', 'new.md']);
   });
 });
 
-describe('a node that has lost its items in a rollback', () => {
+describe('a node that lacks some of the shared items', () => {
   it("keeps the other nodes' version of the client table, by which a restore orders changes", () => {
-    const item = { key: 'mode', revision: 2, by: 'one', value: 'rollback' };
+    const item = { key: 'codes', revision: 2, by: 'one', value: [] };
     for (const revision of [1, 2, 3]) {
       const versions = [[], [item]].map((sharedItems) => {
         const state = new HubState({ head: { sequence: 0, digest: '' }, clients: { ...NO_CLIENTS, sharedItems } });

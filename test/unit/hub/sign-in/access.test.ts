@@ -10,7 +10,6 @@ import { SignInCodes } from '../../../../hub/server/sign-in-codes';
 import { WebUiSignIn } from '../../../../hub/server/web-ui-sign-in';
 import { createChallenge } from '../../../../hub/sign-in/challenge';
 import { indexRowsById } from '../../../../hub/state/access-rows';
-import { getCommandVersion, getMinNodeVersion } from '../../../../hub/state/commands';
 import { disableUnverified, restrictRows } from '../../../../hub/state/restrict-access';
 import { dropUnusableTokens } from '../../../../hub/store/replay/redo';
 import {
@@ -344,17 +343,5 @@ describe('access after signing in', () => {
       assert.equal(hub.identify(token), undefined);
       await assert.rejects(enroll('ada'), /can't tell whether/);
     });
-  });
-
-  it('needs nodes that understand links and expiry', async () => {
-    assert.equal(getMinNodeVersion(hub.state.clients), 4);
-    await startJob();
-    const commands = hub.proposed;
-    hub = createMemoryHub(issuer);
-    const token = await enroll('ada', { iat: nowInSeconds() - 10 });
-    assert.equal(getMinNodeVersion(hub.state.clients), 4);
-    await hub.signInPerson({ id_token: await issuer.sign(personClaims('ada')) }, token);
-    await linkAccount('grace', now());
-    assert.deepEqual([...commands, ...hub.proposed].map(getCommandVersion), [4, 4, 4, 4, 4]);
   });
 });

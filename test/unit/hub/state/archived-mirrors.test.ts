@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { NO_CLIENTS } from '../../../../hub/state/client-table';
-import { getCommandVersion, getMinNodeVersion } from '../../../../hub/state/commands';
 import { withArchived, withMirror } from '../../../../hub/state/mirrors';
 import { EventReplay } from '../../../../hub/store/replay/events';
 
@@ -14,11 +13,6 @@ describe('an archived mirror in the client table', () => {
   const mirrored = withMirror(NO_CLIENTS, MIRROR);
   const archived = withArchived(mirrored, ARCHIVE);
   const addedAgain = withMirror(archived, { ...MIRROR, id: SECOND_ID });
-
-  it('keeps nodes of 0.7.0 out only while it is archived', () => {
-    assert.equal(getCommandVersion(ARCHIVE), 7);
-    assert.deepEqual([mirrored, archived, addedAgain].map(getMinNodeVersion), [6, 7, 6]);
-  });
 
   it('ignores a command that is delivered again, also after the mirror was added again', () => {
     assert.equal(withArchived(archived, ARCHIVE), archived);

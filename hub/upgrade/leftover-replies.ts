@@ -1,14 +1,14 @@
 /**
- * Erases the replies on entries that were redacted without them. Version 0.12.0 doesn't know which entry a reply is on,
- * so it leaves such replies behind after a rollback. `HiddenEntries` withholds them from the start.
+ * Erases the replies on entries that were redacted without them. Version 0.12.0 didn't know which entry a reply is on,
+ * so a hub that was rolled back to it left such replies behind. `HiddenEntries` withholds them from the start.
  */
 
 import { onHubError } from '../../core/base/errors';
-import { eraseNotesOf } from './erase-notes';
-import type { HiddenEntries } from './hidden-entries';
-import type { LogEngine } from './log-engine';
-import type { LogSummary } from './log-summary';
-import { FOLLOW_UP_ERASURE } from './write-notes';
+import { eraseNotesOf } from '../engine/erase-notes';
+import type { HiddenEntries } from '../engine/hidden-entries';
+import type { LogEngine } from '../engine/log-engine';
+import type { LogSummary } from '../engine/log-summary';
+import { FOLLOW_UP_ERASURE } from '../engine/write-notes';
 
 const RETRY_MS = 2_000;
 
@@ -24,8 +24,8 @@ export class LeftoverReplies {
   ) {}
 
   /**
-   * Call this before the hub takes requests. A single hub erases them at once. A node has to wait for the other nodes,
-   * and for the end of the rollback, so it keeps trying in the background.
+   * Call this before the hub takes requests. A single hub erases them at once. A node has to wait for a leader, so it
+   * keeps trying in the background.
    */
   async start(): Promise<void> {
     const isErased = this.engine.nodeId === undefined && (await this.erase());
