@@ -23,6 +23,7 @@ import {
   writeMeta,
 } from '../data-dir/meta-file';
 import type { ClientTable } from '../state/client-table';
+import { dropLostConsents } from '../upgrade/files/organization-guides';
 import { type Checkpoint, createEmptyTables, readCheckpoint } from './checkpoint';
 import type { ScanOptions } from './integrity/find-corruption';
 import { readDigest, emptyLogEnd, readLineType, toWatermark } from './integrity/hash-chain';
@@ -167,7 +168,11 @@ export async function openStore(options: StoreOptions): Promise<Store> {
     const log = new LogFile(file, files.entries, end.length);
     const tables = { lines, ids, marks };
     const store = new Store({ disk, files, meta, logInode, log, tables, end, clients, warn, checkpoint, reserve });
-    if (meta.format < DATA_FORMAT && options.keepsFormat !== true) await store.raiseFormat();
+    if (meta.format < DATA_FORMAT && options.keepsFormat !== true) {
+      // A node's lists are migrated when it shares them.
+      if (!rejectClientEdits) await dropLostConsents(disk, files.folder, clients);
+      await store.raiseFormat();
+    }
     return store;
   } catch (error) {
     await file.close();

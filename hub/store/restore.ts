@@ -21,6 +21,7 @@ import { listAuditFiles, listRotatedFiles } from '../monitoring/audit-log';
 import { parseHubKey } from '../network/tls-certificate';
 import { type ClientTable, NO_CLIENTS, withErasedLines } from '../state/client-table';
 import { isActiveMirror } from '../state/mirrors';
+import { dropLostConsents } from '../upgrade/files/organization-guides';
 import { intersectKeptLines } from '../withholding/kept-lines';
 import { mergeWithheld } from '../withholding/merge-withheld';
 import { requireIntact } from './integrity/diagnose';
@@ -211,6 +212,7 @@ export async function applyRestore(disk: Disk, plan: RestorePlan, now: Date): Pr
   if (key !== undefined) await replaceWholeFile(disk, targetFiles.hubKey, key);
   await writeClients(disk, targetFiles, clients);
   await writeSavedMirrors(disk, targetFiles.folder, plan);
+  if (meta.format < DATA_FORMAT) await dropLostConsents(disk, targetFiles.folder, clients);
   await SHARED_ITEMS.remove(disk, targetFiles.folder);
   const log_inode = (await disk.stat(targetFiles.entries))?.inode;
   const changes = { raft: undefined, closed: true, watermark: end, log_inode, clients: clients.version };

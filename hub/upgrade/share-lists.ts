@@ -11,11 +11,12 @@ import { removeIfExists } from '../data-dir/durable-file';
 import { GUIDE_HOLDS } from '../data-dir/guide-holds';
 import { getListPath, type ListFile, readListFile } from '../data-dir/list-file';
 import { MIRROR_LIST, pauseMirror, type StoredMirror } from '../data-dir/mirror-list';
-import { ORGANIZATION_LIST } from '../data-dir/organization-list';
+import { type Organization, ORGANIZATION_LIST } from '../data-dir/organization-list';
 import { retryOnConflict } from '../engine/shared-store';
 import { SharedList } from '../mirror/sharing/shared-list';
 import type { SharedState } from '../mirror/sharing/shared-state';
 import { isListCopy, writeEmptyCopy } from './files/list-copies';
+import { dropLostConsent } from './files/organization-guides';
 import {
   completeMirrors,
   isCurrentMirror,
@@ -80,6 +81,12 @@ async function shareChanges(state: SharedState): Promise<void> {
   await shareList(state, GUIDE_HOLDS, (versions) => mergeHolds(ownMirrors, versions));
   await shareList(state, ORGANIZATION_LIST, (versions) => mergeOrganizations(state.nodeId, ownMirrors, versions));
   await mirrors.change(applyMirrorChanges);
+
+  const repair = (organization: Organization): Organization =>
+    state.isRunHere(organization)
+      ? dropLostConsent(organization, mirrors.list(), state.engine.clients.table)
+      : organization;
+  await new SharedList(ORGANIZATION_LIST, state).change((organizations) => organizations.map(repair));
 }
 
 /** @throws HubError `no_leader` until a majority of the nodes runs this version, or `bad_data` if a file is corrupt */

@@ -56,7 +56,8 @@ describe('recorded mirrors with guides', () => {
     assert.match(report, /reads 2 more pages as guides.*--project shop --guides/);
     assert.match(report, /reads 1 more page of these mirrors, and the pages of 1 more repository.*--org \S+ --guides/);
 
-    // Neither other options nor a later repository count as consent.
+    // Neither other options nor a later page or repository count as consent.
+    recording.openUpstream('shop').merge({ 'docs/new.md': formatGuide('Apples') });
     acme.create('late', {
       'docs/a.md': formatGuide('Apples'),
       'alerts/c.md': formatGuide('Apples'),
@@ -70,7 +71,7 @@ describe('recorded mirrors with guides', () => {
     await mirror('--org', acme.url, '--guides', '--yes');
     assert.equal(
       await listServed(),
-      'handbook/benefits/e late/alerts/c late/docs/a shop/alerts/c shop/docs/a shop/docs/kept shop/docs/key shop/docs/line shop/docs/tasks/d web/alerts/c web/docs/a',
+      'handbook/benefits/e late/alerts/c late/docs/a shop/alerts/c shop/docs/a shop/docs/kept shop/docs/key shop/docs/line shop/docs/new shop/docs/tasks/d web/alerts/c web/docs/a',
     );
     assert.doesNotMatch(await mirror(), /now reads/);
   });

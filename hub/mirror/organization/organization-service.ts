@@ -16,7 +16,6 @@ import type { CallFailure } from '../messages';
 import type { MirrorService } from '../mirror-service';
 import { isArchived, toCallFailure, toHubError } from '../pass-context';
 import { describeRestore } from '../pauses';
-import { loadOnce } from '../sharing/load-once';
 import type { RunnerNode } from '../sharing/silent-nodes';
 import { applyPlan } from './apply';
 import { checkPublicAccess, type PublicAccess } from './host-client';
@@ -71,23 +70,6 @@ export class OrganizationService {
   /** The plan that waits for an operator's answer. */
   private pending: (OrganizationPlan & { readonly planId: string }) | undefined;
 
-  /**
-   * Loads the organizations, and repairs what a rollback to 0.8.0 leaves behind. That version drops the `guides`
-   * setting from every mirror, but rarely rewrites an organization. So if none of an organization's mirrors has the
-   * setting, the organization loses it too.
-   */
-  private readonly load = loadOnce(async () => {
-    await this.organizations.load();
-    for (const organization of this.organizations.all.filter(({ guides }) => guides === true)) {
-      await this.mirrors.load();
-      const members = this.listMembers(organization.url).filter(
-        ({ project }) => !isArchived(this.mirrors.context, project),
-      );
-      if (members.length > 0 && members.every(({ guides }) => guides === undefined))
-        await this.organizations.change(organization.url, (stored) => ({ ...stored, guides: undefined }));
-    }
-  });
-
   constructor(
     private readonly organizations: Organizations,
     private readonly mirrors: MirrorService,
@@ -120,7 +102,7 @@ export class OrganizationService {
   }
 
   async list(): Promise<readonly OrganizationStatus[]> {
-    await this.load();
+    await this.organizations.load();
     return this.describe();
   }
 
@@ -243,7 +225,7 @@ export class OrganizationService {
 
   private enqueue<T>(work: () => Promise<T>): Promise<T> {
     return this.queue.run(async () => {
-      await this.load();
+      await this.organizations.load();
       await this.mirrors.load().catch(() => undefined); // Whatever needs the mirrors reports that.
       return work();
     });

@@ -145,6 +145,19 @@ describe("a node's own lists", () => {
     });
   }
 
+  it("take an organization's consent to guides away if none of its mirrors has it", async () => {
+    for (const guides of [undefined, true]) {
+      const { engine, write, start, mirror } = await createNode();
+      const member = { organization: ORGANIZATION.url, id: 1 };
+      write('mirrors', { mirrors: [{ ...mirror, member, guides }] });
+      write('organizations', { organizations: [{ ...ORGANIZATION, guides: true }] });
+      await start();
+      const state = new SharedState(engine, tempDir('ctx-other'), shareLists);
+      const consents = new SharedList(ORGANIZATION_LIST, state).list().map((organization) => organization.guides);
+      assert.deepEqual(consents, [guides]);
+    }
+  });
+
   it('pause a mirror whose last pass the log has lost', async () => {
     const node = await createNode();
     writeCopies(node, { position: { ...node.engine.head(), sequence: 5 } });
