@@ -103,7 +103,7 @@ export class CommitWatch {
     const infos = await this.peerMonitor.requestInfos();
     const { voters } = this.replica.status().configuration;
     const coveredNodes = infos.filter(
-      ({ node, last }) => voters.includes(node) && last !== undefined && this.hasOnlyHarmlessUpTo(last),
+      ({ node, last }) => voters.includes(node) && this.hasOnlyHarmlessUpTo(last),
     );
     if (coveredNodes.length > voters.length / 2) this.freshness.confirmAccess(moment);
   }

@@ -27,7 +27,7 @@ export function digestAccess(table: ClientTable): string {
 }
 
 /** Whether a node's state is exactly that at its applied index. While it applies or replays entries, it may be ahead. */
-const isSettled = ({ applied, last, leader }: MemberInfo): boolean => last?.index === applied && leader !== NO_NODE;
+const isSettled = ({ applied, last, leader }: MemberInfo): boolean => last.index === applied && leader !== NO_NODE;
 
 export class HistoryCheck {
   /** The nodes whose history contradicts this one's. Only the node that is further ahead can tell. */
