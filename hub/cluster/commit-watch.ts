@@ -5,7 +5,8 @@
  * it hasn't applied is "harmless", which means that it takes no access and no text away.
  */
 
-import { changesFlag } from '../../core/model/entry/entry';
+import { isNoteKind } from '../../core/model/entry/entry';
+import { decodeMark } from '../../core/model/entry/mark-form';
 import type { Freshness, Moment } from '../engine/freshness';
 import type { ClientDirectory } from '../state/client-directory';
 import type { Command } from '../state/commands';
@@ -28,8 +29,10 @@ type AppliedClients = Pick<ClientDirectory, 'findMirror' | 'machine'>;
 /** Whether a command is harmless, so a node may serve reads before applying it. Any unlisted kind is not. */
 export function restrictsNothing(command: Command, clients: AppliedClients): boolean {
   switch (command.kind) {
-    case 'mark':
-      return changesFlag(command.mark.mark.kind) || command.mark.mark.kind === 'shown';
+    case 'mark': {
+      const { kind } = decodeMark(command.mark.mark);
+      return isNoteKind(kind) || kind === 'shown';
+    }
     case 'mirror_pass':
       // Another commit, or none, may withhold guides that this node still serves.
       return command.shared?.guide_commit === clients.findMirror(command.project)?.last_pass?.shared?.guide_commit;
@@ -102,9 +105,7 @@ export class CommitWatch {
   private async askMajority(moment: Moment): Promise<void> {
     const infos = await this.peerMonitor.requestInfos();
     const { voters } = this.replica.status().configuration;
-    const coveredNodes = infos.filter(
-      ({ node, last }) => voters.includes(node) && this.hasOnlyHarmlessUpTo(last),
-    );
+    const coveredNodes = infos.filter(({ node, last }) => voters.includes(node) && this.hasOnlyHarmlessUpTo(last));
     if (coveredNodes.length > voters.length / 2) this.freshness.confirmAccess(moment);
   }
 

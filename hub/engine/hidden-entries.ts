@@ -8,7 +8,7 @@
 
 import { HubError } from '../../core/base/errors';
 import { HOUR_MS } from '../../core/base/units';
-import { changesFlag, entryKey, type StampedEntry } from '../../core/model/entry/entry';
+import { isNoteKind, entryKey, type StampedEntry } from '../../core/model/entry/entry';
 import type { VersionName } from '../../core/model/lifecycle/lifecycle';
 import { type LogLine, parseMark, parseStoredEntry } from '../store/log-reader';
 import { REAPPLIED_REASON } from '../store/mark-record';
@@ -156,18 +156,13 @@ export class HiddenEntries {
   }
 
   private applyMark(line: LogLine): void {
-    const { kind, origin, ids, notes, reply, awaited = [], sequences = [] } = parseMark(line);
+    const { kind, origin, ids, notes, awaited = [], sequences = [] } = parseMark(line);
     for (const id of awaited) this.awaitedEntries.set(entryKey({ origin, id }), { origin, id });
-    if (reply !== undefined) {
-      const version = { origin, id: reply.to };
-      this.repliedVersions.set(line.sequence, version);
-      this.addNote(entryKey(version), line.sequence);
-      return;
-    }
+    if (kind === 'reply') for (const id of ids) this.repliedVersions.set(line.sequence, { origin, id });
     if (notes !== undefined) for (const sequence of sequences) this.repliedVersions.delete(sequence);
 
     const keys = ids.map((id) => entryKey({ origin, id }));
-    if (changesFlag(kind)) {
+    if (isNoteKind(kind)) {
       for (const key of keys) this.addNote(key, line.sequence);
       return;
     }

@@ -9,13 +9,14 @@
 
 import { SerialQueue } from '../../core/base/serial-queue';
 import {
-  changesFlag,
+  isNoteKind,
   entryKey,
   type EntryName,
   isEntryType,
   type Mark,
   type StoredEntry,
 } from '../../core/model/entry/entry';
+import { decodeMark } from '../../core/model/entry/mark-form';
 import type { NoteKind } from '../../core/model/entry/notes';
 import { QUOTE_MARKERS, findQuotedKeys } from '../../core/model/lifecycle/references';
 import { type LogLine, type LogReader, readPages, parseLineTail, parseStoredEntry } from '../store/log-reader';
@@ -23,7 +24,7 @@ import { type LogLine, type LogReader, readPages, parseLineTail, parseStoredEntr
 /** The maximum number of quotations indexed per entry, which limits memory use. */
 const MAX_QUOTES = 100;
 
-type MarkLine = Pick<StoredEntry, 'client' | 'content' | 'mark'>;
+type MarkLine = Pick<StoredEntry, 'client' | 'content'> & { readonly mark?: Mark };
 
 /** The line of a flag, a clearing or a reply, without its text. */
 export interface NoteLine extends Pick<StoredEntry, 'origin' | 'id' | 'sequence' | 'client'> {
@@ -131,26 +132,28 @@ export class LogSummary {
 
   private indexMark({ bytes, sequence }: LogLine): void {
     const line = parseStoredEntry({ bytes });
-    const { client, content, mark } = line;
-    if (mark === undefined) return;
+    if (line.mark === undefined) return;
+    const { client, content } = line;
+    const mark = decodeMark(line.mark);
     this.indexNote(line, mark);
+    if (mark.kind === 'reply') return;
     const change = { sequence, mark: { client, content, mark } };
     for (const id of mark.ids) this.lastChanges.set(entryKey({ origin: mark.origin, id }), change);
   }
 
   private indexNote({ origin, id, sequence, client, content, received_at: at }: StoredEntry, mark: Mark): void {
-    const { kind, type, ids, notes, reply, sequences = [] } = mark;
+    const { kind, type, ids, notes, sequences = [] } = mark;
     // A mark with `notes` erases their text. Its `sequences` are then those of the notes.
     for (const erasedSequence of notes === undefined ? [] : sequences) {
       const erased = this.notesBySequence.get(erasedSequence);
       if (erased !== undefined) erased.hasText = false;
     }
-    if (!changesFlag(kind)) return;
+    if (!isNoteKind(kind)) return;
 
-    const entry = { origin: mark.origin, type, id: reply?.to ?? ids[0] ?? '' };
+    const entry = { origin: mark.origin, type, id: ids[0] ?? '' };
     // A flag without text has its kind, such as "outdated", as its content. An erased note has only spaces.
-    const hasText = (reply !== undefined || content !== kind) && content.trim() !== '';
-    const note: NoteLine = { origin, id, sequence, client, kind: reply ? 'reply' : kind, at, entry, hasText };
+    const hasText = (kind === 'reply' || content !== kind) && content.trim() !== '';
+    const note: NoteLine = { origin, id, sequence, client, kind, at, entry, hasText };
     this.notesBySequence.set(sequence, note);
     const versionNotes = this.notesByVersion.get(entryKey(entry)) ?? [];
     versionNotes.push(note);

@@ -2,7 +2,7 @@
 
 import { HubError } from '../../core/base/errors';
 import { SerialQueue } from '../../core/base/serial-queue';
-import { isFlagKind } from '../../core/model/entry/entry';
+import { isNoteKind } from '../../core/model/entry/entry';
 import { type LogLine, type LogReader, parseMark, readPages } from '../store/log-reader';
 
 const PAGE_BYTES = 64 * 1024;
@@ -48,7 +48,7 @@ export class ProjectLines {
         const project = this.projects.get(origin) ?? { sequences: [], markCount: 0 };
         this.projects.set(origin, project);
         if (mark === undefined) project.sequences.push(line.sequence);
-        else if (!isFlagKind(mark.kind) && mark.kind !== 'unflagged') project.markCount++;
+        else if (!isNoteKind(mark.kind)) project.markCount++;
         this.lastSequence = line.sequence;
       }
     }

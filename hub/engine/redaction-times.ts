@@ -8,6 +8,7 @@ import fs from 'node:fs/promises';
 import * as z from 'zod';
 import { tryParseJson } from '../../core/base/try-parse-json';
 import { entryKey, type EntryType, isMark } from '../../core/model/entry/entry';
+import { decodeMark } from '../../core/model/entry/mark-form';
 import { nodeDisk } from '../data-dir/disk';
 import { readFileChunks } from '../store/integrity/read-chunks';
 import { type MarkRecord, REAPPLIED_REASON } from '../store/mark-record';
@@ -34,7 +35,8 @@ async function readReplacedMarks(files: readonly string[]): Promise<DatedMark[]>
       for (const text of bytes.toString('utf8').split('\n')) {
         const line = lineSchema.safeParse(tryParseJson(text)).data;
         if (line === undefined || !isMark(line.mark)) continue;
-        const { mark, content, timestamp, received_at } = line;
+        const { content, timestamp, received_at } = line;
+        const mark = decodeMark(line.mark);
         const counts_from = content === REAPPLIED_REASON ? timestamp : received_at;
         marks.push({ ...mark, ids: [...mark.ids, ...(mark.awaited ?? [])], received_at, counts_from });
       }

@@ -2,6 +2,7 @@
 
 import { HubError } from '../../core/base/errors';
 import { entryKey, type EntryName } from '../../core/model/entry/entry';
+import { encodeMark } from '../../core/model/entry/mark-form';
 import { toSafeName } from '../../core/model/entry/untrusted-text';
 import type { VersionName } from '../../core/model/lifecycle/lifecycle';
 import { canRead, type ReadFilter } from '../../core/model/protocol/read-access';
@@ -77,7 +78,7 @@ export async function storeReply(
   if (sameReply !== undefined) return { sequence: sameReply.sequence, repeated: true };
 
   const { origin, type, id } = version;
-  const mark = { kind: 'unflagged', origin, type, ids: [], reply: { to: id } } as const;
+  const mark = encodeMark({ kind: 'reply', origin, type, ids: [id] });
   const sequence = await appendMark(context.engine, { origin, client: context.author.client, content: text, mark });
   await eraseLateNote(context, version);
   return { sequence };

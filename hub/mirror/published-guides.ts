@@ -9,7 +9,7 @@
 import { getErrorMessage } from '../../core/base/errors';
 import { SerialQueue } from '../../core/base/serial-queue';
 import type { GuideView } from '../../core/documents/guides/guide';
-import { entryKey, isFlagKind, type StoredEntry } from '../../core/model/entry/entry';
+import { entryKey, isNoteKind, type StoredEntry } from '../../core/model/entry/entry';
 import { getSourcePath } from '../../core/model/fields/parse';
 import { GUIDE_HOLDS } from '../data-dir/guide-holds';
 import type { MirrorSettings, StoredMirror } from '../data-dir/mirror-list';
@@ -315,8 +315,8 @@ export class PublishedGuides {
       return;
     }
 
-    // Flags don't change what readers get. Any other mark redacts, hides or unhides entries.
-    if (isFlagKind(mark.kind) || mark.kind === 'unflagged') return;
+    // Notes don't change what readers get. Any other mark redacts, hides or unhides entries.
+    if (isNoteKind(mark.kind)) return;
     const withheldIds = mark.kind === 'shown' ? [] : mark.ids;
     this.outdate(project);
     this.logEvents.run(() => this.enforce(project, withheldIds)).catch(this.onError);

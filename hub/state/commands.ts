@@ -2,6 +2,7 @@
 
 import * as z from 'zod';
 import { entryKey, isEntryId, isTimestamp, type StampedEntry } from '../../core/model/entry/entry';
+import { decodeMark } from '../../core/model/entry/mark-form';
 import { commitSchema, mirrorSourceSchema, readerNoteSchema } from '../../core/model/protocol/mirror';
 import { linkSchema } from '../../core/model/protocol/repository-link';
 import { stampedMarkSchema, stampedFields } from '../../core/model/protocol/requests';
@@ -165,8 +166,7 @@ export function getEntryKeys(commands: readonly Command[]): readonly string[] {
   for (const command of commands) {
     if (command.kind === 'publish') for (const entry of command.entries) keys.push(entryKey(entry));
     if (command.kind !== 'mark') continue;
-    const { origin, ids, notes = [], reply } = command.mark.mark;
-    if (reply !== undefined) keys.push(entryKey({ origin, id: reply.to }));
+    const { origin, ids, notes = [] } = decodeMark(command.mark.mark);
     keys.push(entryKey(command.mark), ...ids.map((id) => entryKey({ origin, id })), ...notes.map(entryKey));
   }
   return keys;

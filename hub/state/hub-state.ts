@@ -14,6 +14,7 @@
 import { HubError } from '../../core/base/errors';
 import { sha256 } from '../../core/machine/files/sha256';
 import { entryKey, type LineType } from '../../core/model/entry/entry';
+import { decodeMark, encodeMark } from '../../core/model/entry/mark-form';
 import {
   hashContent,
   type Cursor,
@@ -274,14 +275,9 @@ class BatchPlanner {
       return { kind: 'marked', sequence: existingMark.sequence };
     }
 
-    const { kind, origin, type, ids, notes, restates, reply, awaited } = stampedMark.mark;
+    const { kind, origin, type, ids, notes, restates, awaited } = decodeMark(stampedMark.mark);
     const conflict = takesIds === true ? this.addPlaceholders(stampedMark) : undefined;
     if (conflict !== undefined) return { kind: 'refused', error: conflict };
-    if (reply !== undefined) {
-      const version = this.find({ origin, id: reply.to });
-      if (version instanceof HubError) return { kind: 'refused', error: version };
-      if (version?.type !== type) return { kind: 'refused', error: createUnknownEntryError(origin, reply.to) };
-    }
 
     // A mark that erases notes targets the notes' own lines, which are marks too.
     const targetType = notes === undefined ? type : 'mark';
@@ -297,10 +293,9 @@ class BatchPlanner {
     const details = {
       ...(notes && { notes }),
       ...(restates && { restates }),
-      ...(reply && { reply }),
       ...(awaited && { awaited }),
     };
-    const mark = { kind, origin, type, ids, sequences, ...details };
+    const mark = encodeMark({ kind, origin, type, ids, sequences, ...details });
     const content = encodeJsonString(stampedMark.content);
     const sequence = this.append({ ...stampedMark, content, type: 'mark', mark });
     return { kind: 'marked', sequence };

@@ -2,7 +2,8 @@
 
 import { HubError } from '../../core/base/errors';
 import { tryParseJson } from '../../core/base/try-parse-json';
-import { isMark, type LineType, type Mark, type StoredEntry } from '../../core/model/entry/entry';
+import { isMark, type LineType, type Mark, type StoredEntry, type StoredMark } from '../../core/model/entry/entry';
+import { decodeMark } from '../../core/model/entry/mark-form';
 import { type Cursor, LF, type LineParts, readEntryName, splitLine } from '../../core/model/protocol/log-line';
 import type { LogLine } from '../state/hub-state';
 import { readDigest, readLineType } from './integrity/hash-chain';
@@ -70,7 +71,7 @@ export function concatLines(lines: readonly Pick<LogLine, 'bytes'>[]): Uint8Arra
 }
 
 export const parseMark = ({ bytes }: Pick<LogLine, 'bytes'>): Mark =>
-  (JSON.parse(Buffer.from(bytes).toString('utf8')) as { readonly mark: Mark }).mark;
+  decodeMark((JSON.parse(Buffer.from(bytes).toString('utf8')) as { readonly mark: StoredMark }).mark);
 
 /** A byte sequence that occurs only in marks. It can't occur in entry content, where quotes are escaped. */
 const MARK_BYTES = Buffer.from('","type":"mark",');
@@ -81,7 +82,7 @@ export function parseMarks(lines: Buffer): readonly Mark[] {
     const line = lines.toString('utf8', lines.lastIndexOf(LF, offset) + 1, lines.indexOf(LF, offset));
     // Skip invalid JSON here. Line verification reports it.
     const { mark } = (tryParseJson(line) ?? {}) as { readonly mark?: unknown };
-    if (isMark(mark)) marks.push(mark);
+    if (isMark(mark)) marks.push(decodeMark(mark));
   }
   return marks;
 }

@@ -5,7 +5,9 @@ import type { JSX } from 'preact';
 import { toGuidePage } from '../../core/documents/guides/guide-link';
 import { findFrontPage } from '../../core/documents/guides/guide-tree';
 import { decodeHref } from '../../core/model/context-files/site-links';
+import type { StoredMark } from '../../core/model/entry/entry';
 import { ENTRY_KINDS, type EntryKind } from '../../core/model/entry/entry-kind';
+import { decodeMark } from '../../core/model/entry/mark-form';
 import type { AdoptionReport, SourceAdoption } from '../../core/model/protocol/adoption-api';
 import { SIGN_IN_OPTIONS_PATH, type SignedOut, type SignInOptions } from '../../core/model/protocol/browser-sign-in';
 import { ID_PARAM, LATEST_PARAM, SECTION_PARAM } from '../../core/model/protocol/entry-link';
@@ -677,7 +679,7 @@ interface ServerMessage {
   readonly kind: string;
   readonly head?: unknown;
   readonly leaderless?: boolean;
-  readonly entries?: readonly { readonly mark?: { readonly reply?: unknown }; readonly origin?: string }[];
+  readonly entries?: readonly { readonly mark?: StoredMark; readonly origin?: string }[];
 }
 
 /**
@@ -711,8 +713,9 @@ function receive({ kind, head, leaderless = false, entries = [] }: ServerMessage
   } else if (kind !== 'entries' || entries.length === 0) return;
 
   // A reply takes no text away, so the open entry can stay on screen while it is reloaded.
-  const hasReply = entries.some(({ mark }) => mark?.reply !== undefined);
-  const hasMark = entries.some(({ mark }) => mark !== undefined && mark.reply === undefined);
+  const markKinds = entries.flatMap(({ mark }) => (mark === undefined ? [] : decodeMark(mark).kind));
+  const hasReply = markKinds.includes('reply');
+  const hasMark = markKinds.some((kind) => kind !== 'reply');
   // Cancel a pending list request. Its response has the whole text of its first entry, and could bring that text back.
   if (hasMark) listRequest.abort();
 

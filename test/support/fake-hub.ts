@@ -12,7 +12,7 @@ import { HubError, type WireCode } from '../../core/base/errors';
 import {
   entryKey,
   type EntryType,
-  type Mark,
+  type StoredMark,
   type PublishedEntry,
   type StoredEntry,
 } from '../../core/model/entry/entry';
@@ -164,7 +164,7 @@ export class FakeHub {
   }
 
   /** Appends a mark, as if an operator or another user had marked the entries. */
-  mark(kind: Mark['kind'], ...of: readonly [StoredEntry, ...StoredEntry[]]): void {
+  mark(kind: StoredMark['kind'], ...of: readonly [StoredEntry, ...StoredEntry[]]): void {
     const [{ origin, type }] = of;
     const mark = { kind, origin, type, ids: of.map(({ id }) => id) };
     const sequence = this.log.length + 1;

@@ -185,7 +185,7 @@ export class CacheWriter {
 
     // Re-export the types of local entries too, because an export that was already running would have mistaken those
     // entries for another project's.
-    const exportedMarks = marks.filter(({ reply }) => reply === undefined);
+    const exportedMarks = marks.filter(({ kind }) => kind !== 'reply');
     const changedTypes = [...receivedEntries, ...localEntries, ...exportedMarks].map(({ type }) => type);
     this.exporter.schedule(changedTypes);
     this.notifyListener([...receivedEntries, ...entriesNotInFiles], marks, cursor);

@@ -1,6 +1,7 @@
 /** Reads the marks in a hub's log. A "mark" is a line that erases, hides, flags or replies to entries. */
 
 import { isMark, type Mark } from '../../model/entry/entry';
+import { decodeMark } from '../../model/entry/mark-form';
 import type { HubSession } from './hub-session';
 import { readSyncPages } from './sync-pages';
 
@@ -17,7 +18,7 @@ export async function* readAllMarks(
   project: string,
 ): AsyncGenerator<Mark & { readonly id: string }> {
   for await (const { entries } of readSyncPages(session, selectOnlyMarks(project))) {
-    for (const { id, mark } of entries) if (isMark(mark)) yield { ...mark, id };
+    for (const { id, mark } of entries) if (isMark(mark)) yield { ...decodeMark(mark), id };
   }
 }
 

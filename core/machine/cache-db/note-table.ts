@@ -63,11 +63,11 @@ function applyErasure(sql: Sqlite, { origin, type, at, notes = [], sequences = [
 
 /** Stores a mark if it is a note, or erases the notes that it redacts. */
 export function applyToNotes(sql: Sqlite, mark: SequencedMark): void {
-  const { sequence, id, kind, origin, type, ids, client, at, restates, notes, reply } = mark;
+  const { sequence, id, kind, origin, type, ids, client, at, restates, notes } = mark;
   const [versionId = ''] = ids;
   if (notes !== undefined) applyErasure(sql, mark);
   else if (kind === 'redacted') deleteVersionNotes(sql, origin, ids);
-  else if (reply !== undefined) storeReply(sql, mark, reply.to);
+  else if (kind === 'reply') storeReply(sql, mark, versionId);
   else if (changesFlag(kind) && restates === undefined)
     insertNotes(sql, [{ sequence, id, origin, versionId, type, kind, client, at, text: getNoteText(mark) }]);
 }

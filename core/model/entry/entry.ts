@@ -56,7 +56,9 @@ export type FlagKind = (typeof FLAG_KINDS)[number];
 export const isFlagKind = (kind: string): kind is FlagKind => (FLAG_KINDS as readonly string[]).includes(kind);
 /** The kind of a mark that sets a flag or clears the current one. */
 export type FlagChange = FlagKind | 'unflagged';
-export const changesFlag = (kind: MarkKind): kind is FlagChange => kind === 'unflagged' || isFlagKind(kind);
+export const changesFlag = (kind: Mark['kind']): kind is FlagChange => kind === 'unflagged' || isFlagKind(kind);
+/** Whether a mark is a flag, an answer or a reply. A note doesn't change which entries readers get. */
+export const isNoteKind = (kind: Mark['kind']): kind is FlagChange | 'reply' => kind === 'reply' || changesFlag(kind);
 
 /** A mark set by a reader to report that an entry is outdated or wrong. */
 export interface Flag {
@@ -79,27 +81,30 @@ export interface ErasedNote {
 }
 
 /**
- * A "mark" is a line in the hub's log that changes how earlier entries are shown: it redacts, hides, unhides or flags
- * them. It applies to entries of a single project and type, and is sent only to clients that may read those entries.
+ * A "mark" is a line in the hub's log that changes how earlier entries are shown: it redacts, hides, unhides, flags
+ * or replies to them. It applies to entries of a single project and type, and is sent only to clients that may read
+ * those entries.
  */
 export interface Mark {
-  readonly kind: MarkKind;
+  readonly kind: MarkKind | 'reply';
   readonly origin: string;
   readonly type: EntryType;
+  /** A reply has one: that of the version that it is on. */
   readonly ids: readonly string[];
   /** The sequence numbers of the entries, or of the notes, in the same order. Set by the hub. */
   readonly sequences?: readonly number[];
-  /** The lines of the notes that a `redacted` mark erases. Its `ids` are empty, or older clients would delete entries. */
+  /** The lines of the notes that a `redacted` mark erases. Its `ids` are then empty. */
   readonly notes?: readonly ErasedNote[];
   /** Set on a mark without text that repeats the effect of an erased note. */
   readonly restates?: { readonly sequence: number; readonly at: string };
-  /**
-   * Set on a reply, with the ID of the version that it is on. Older versions of ctx reject an unknown kind, so a reply
-   * is an `unflagged` mark without `ids`, which does nothing there.
-   */
-  readonly reply?: { readonly to: string };
   /** The IDs of entries that a restore has lost, and that a `hidden` mark without `ids` hides when they return. */
   readonly awaited?: readonly string[];
+}
+
+/** A mark as a line has it. See `mark-form.ts`. */
+export interface StoredMark extends Mark {
+  readonly kind: MarkKind;
+  readonly reply?: { readonly to: string };
 }
 
 const isObject = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null;
@@ -113,7 +118,7 @@ function isErasedNote(value: unknown): value is ErasedNote {
 }
 
 /** Whether a value is a valid mark. Ignores unknown fields, but rejects unknown kinds. */
-export function isMark(value: unknown): value is Mark {
+export function isMark(value: unknown): value is StoredMark {
   if (typeof value !== 'object' || value === null) return false;
   const { kind, origin, type, ids, notes = [], restates, reply } = value as Readonly<Record<string, unknown>>;
   const hasValidNotes = Array.isArray(notes) && notes.every(isErasedNote);
@@ -147,7 +152,7 @@ export interface StoredEntry {
   readonly meta?: EntryMeta;
   readonly supersedes?: string;
   /** Present only in lines of type `mark`, which annotate entries and aren't entries themselves. */
-  readonly mark?: Mark;
+  readonly mark?: StoredMark;
   readonly digest: string;
 }
 

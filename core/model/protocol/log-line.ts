@@ -5,7 +5,7 @@
 
 import { MAX_ID_LENGTH } from '../../base/limits';
 import { tryParseJson } from '../../base/try-parse-json';
-import { entryKey, type Mark, type StoredEntry } from '../entry/entry';
+import { entryKey, type StoredEntry, type StoredMark } from '../entry/entry';
 
 export const LF = 0x0a;
 /** The byte used to overwrite retracted or redacted content. */
@@ -67,7 +67,7 @@ export type LineFields = Omit<
   readonly meta?: StoredEntry['meta'] | undefined;
   readonly supersedes?: StoredEntry['supersedes'] | undefined;
   /** Set only for marks. */
-  readonly mark?: Mark | undefined;
+  readonly mark?: StoredMark | undefined;
 };
 
 export interface EncodedLine {

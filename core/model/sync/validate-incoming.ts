@@ -18,6 +18,7 @@ import {
   type Mark,
   type StoredEntry,
 } from '../entry/entry';
+import { decodeMark } from '../entry/mark-form';
 import { DIGEST_PATTERN } from '../protocol/log-line';
 
 /**
@@ -91,7 +92,7 @@ export function classifyIncoming(entries: readonly StoredEntry[], filter: Incomi
   for (const entry of entries) {
     if (isMark(entry.mark)) {
       const { id, sequence, client, content: reason, received_at: receivedAt } = entry;
-      marks.push({ ...entry.mark, id, sequence, client, reason, at: receivedAt });
+      marks.push({ ...decodeMark(entry.mark), id, sequence, client, reason, at: receivedAt });
     } else if (!isValidEntry(entry)) {
       if (!isRetracted(entry)) skippedCount++;
     } else if (entry.origin === filter.origin) {

@@ -24,12 +24,12 @@ const MUTANTS = [
   {
     name: "a hidden entry's replies are served",
     ...ERASURE,
-    edits: [['HiddenEntries.applyMark', 'this.addNote(entryKey(version), line.sequence);', '']],
+    edits: [['HiddenEntries.applyMark', 'of keys) this.addNote(', "of keys) if (kind !== 'reply') this.addNote("]],
   },
   {
     name: "a retraction leaves the entry's replies in the log",
     ...ERASURE,
-    edits: [['LogSummary.indexNote', 'reply?.to ?? ids[0]', 'ids[0]']],
+    edits: [['LogSummary.indexNote', '!isNoteKind(kind)', "!isNoteKind(kind) || kind === 'reply'"]],
   },
   {
     name: 'an upgrade keeps the replies of an entry that 0.12.0 has retracted',

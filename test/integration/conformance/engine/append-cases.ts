@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { HubError } from '../../../../core/base/errors';
 import { sha256 } from '../../../../core/machine/files/sha256';
-import type { Mark, StampedEntry } from '../../../../core/model/entry/entry';
+import type { StoredMark, StampedEntry } from '../../../../core/model/entry/entry';
 import { computeEmptyLogDigest } from '../../../../core/model/protocol/log-line';
 import type { LogEngine } from '../../../../hub/engine/log-engine';
 import { markEntries, OPERATOR } from '../../../../hub/engine/mark-entries';
@@ -47,7 +47,11 @@ async function sameIdAgain(opened: LogEngine): Promise<void> {
   assert.doesNotMatch(refused.error.message, /The first|alpha|ada/, 'a conflict reveals nothing');
 }
 
-async function mark(engine: LogEngine, kind: Mark['kind'], ...ids: readonly string[]): Promise<string | undefined> {
+async function mark(
+  engine: LogEngine,
+  kind: StoredMark['kind'],
+  ...ids: readonly string[]
+): Promise<string | undefined> {
   const { origin, client, timestamp, type } = entry('');
   const about = { kind, origin, type, ids };
   const stamped = { id: `${kind}-${ids.join('-')}`, content: 'Why', origin, client, timestamp, mark: about };
@@ -89,7 +93,7 @@ export function appendCases(inLab: InLab): void {
     'blanks a note with its entry or by itself, and keeps the flag of an entry that stays',
     inLab(async (lab, opened) => {
       const { origin, type } = entry('');
-      const send = (kind: Mark['kind'], id: string, reason = '') =>
+      const send = (kind: StoredMark['kind'], id: string, reason = '') =>
         markEntries(opened, new Set(), { mark: kind, reason, of: { origin, type, id } }, OPERATOR);
       await told(opened, entry('e-1'), entry('e-2'));
       for (const id of ['e-1', 'e-2']) await send('wrong', id, `Secret "quoted" \u{1F600} on ${id}`);

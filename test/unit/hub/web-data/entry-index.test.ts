@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { BACKLOG_TOOL_SUFFIX, NEWS_TOOL_SUFFIX } from '../../../../core/model/entry/backlog';
-import type { Mark, StoredEntry } from '../../../../core/model/entry/entry';
+import type { StoredMark, StoredEntry } from '../../../../core/model/entry/entry';
 import { formatMirrorTool } from '../../../../core/model/entry/mirror-meta';
 import { setStatusField } from '../../../../core/model/fields/edit';
 import { NOT_A_RECORD_STATUS, REMOVED_STATUS } from '../../../../core/model/lifecycle/verdicts';
@@ -19,7 +19,7 @@ function line(sequence: number, more: Partial<StoredEntry> = {}): Uint8Array {
   return Buffer.from(`${JSON.stringify({ id: `e-${sequence}`, type: 'decision', content: 'A', ...stamp, ...more })}\n`);
 }
 
-const hiding = (id: string): { mark: Mark } => ({
+const hiding = (id: string): { mark: StoredMark } => ({
   mark: { kind: 'hidden', origin: 'shop', type: 'decision', ids: [id] },
 });
 
@@ -239,7 +239,7 @@ describe('web UI entry index', () => {
   });
 
   it('excludes entries that need review from recent decisions', async () => {
-    const mark: Mark = { kind: 'outdated', origin: 'shop', type: 'decision', ids: ['e-1'] };
+    const mark: StoredMark = { kind: 'outdated', origin: 'shop', type: 'decision', ids: ['e-1'] };
     const index = await indexOf(line(1), line(2), line(3, { mark }));
     const { decided, look } = await index.overview(Date.parse(AT), {});
     assert.deepEqual(
@@ -250,7 +250,7 @@ describe('web UI entry index', () => {
 
   it('keeps a flag through edits, and applies a later clearing mark, even if entries are indexed after marks', async () => {
     const index = new EntryIndex(path.join(tempDir(), 'index.db'));
-    const mark = (sequence: number, kind: Mark['kind'], id: string): Uint8Array =>
+    const mark = (sequence: number, kind: StoredMark['kind'], id: string): Uint8Array =>
       line(sequence, { mark: { kind, origin: 'shop', type: 'decision', ids: [id] } });
     const marks = [mark(3, 'wrong', 'e-1'), mark(4, 'wrong', 'e-2'), mark(7, 'unflagged', 'e-6')];
     await index.reset({ sequence: 7, digest }, Buffer.concat(marks));

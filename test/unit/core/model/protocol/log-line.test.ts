@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import fc from 'fast-check';
-import { ENTRY_TYPES, type Mark, type StoredEntry } from '../../../../../core/model/entry/entry';
+import { ENTRY_TYPES, type StoredMark, type StoredEntry } from '../../../../../core/model/entry/entry';
 import {
   readAscii,
   hashContent,
@@ -20,7 +20,7 @@ const HUB_ID = '018f6a3e-7c1b-7d2a-9b60-3f1c2d4e5a6b';
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const text = (view: Uint8Array | undefined): string => new TextDecoder().decode(view);
 
-const MARK: Mark = { kind: 'redacted', origin: 'alpha', type: 'decision', ids: ['e-1'] };
+const MARK: StoredMark = { kind: 'redacted', origin: 'alpha', type: 'decision', ids: ['e-1'] };
 
 type Undigested = Omit<StoredEntry, 'digest'>;
 

@@ -1,0 +1,20 @@
+/**
+ * Converts between a mark and the form that it has in logs, in Raft commands and on the wire. The two differ only for a
+ * reply, which is stored as an `unflagged` mark without `ids`. Decode a mark where its line is parsed, or other code
+ * will take a reply for a cleared flag.
+ */
+
+import type { Mark, StoredMark } from './entry';
+
+export function decodeMark(stored: StoredMark): Mark {
+  const { kind, origin, type, reply } = stored;
+  if (kind !== 'unflagged' || reply === undefined) return stored;
+  return { kind: 'reply', origin, type, ids: [reply.to] };
+}
+
+/** The order of the fields is part of a line's digest. */
+export function encodeMark(mark: Mark): StoredMark {
+  if (mark.kind !== 'reply') return { ...mark, kind: mark.kind };
+  const { origin, type, ids, sequences } = mark;
+  return { kind: 'unflagged', origin, type, ids: [], ...(sequences && { sequences: [] }), reply: { to: ids[0] ?? '' } };
+}
