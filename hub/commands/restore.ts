@@ -134,7 +134,7 @@ async function runRestore(run: RestoreRun, backupDir: string): Promise<void> {
       );
     }
 
-    // Before 0.6.0, a hub didn't log its protections.
+    // A backup's audit log may have no record of the hub's protections.
     const { protections } = (await findLastStart(path.resolve(io.cwd, backupDir))) ?? {};
     if (protections !== '' && (await readSavedStart(dataDir)) === undefined) {
       const warning =

@@ -121,7 +121,8 @@ story('a hub that moves behind a proxy', () => {
         respond = claim;
         const { code, stderr } = await run(ada, 'join', address);
         assert.notEqual(code, 0, name);
-        assert.ok(stderr.includes("can't verify") && stderr.includes(ada.cwd), `${name}: ${stderr}`);
+        if (name === 'no proof') assert.match(stderr, /Nothing was sent/);
+        else assert.ok(stderr.includes("can't verify") && stderr.includes(ada.cwd), `${name}: ${stderr}`);
       }
       assert.deepEqual(
         requests,

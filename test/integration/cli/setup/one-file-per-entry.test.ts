@@ -96,7 +96,7 @@ describe('one file per entry (needs Git)', () => {
       assert.equal((await run(project, 'init')).stderr.includes('--one-file-per-entry'), isSuggested, url);
     }
     git(project, 'remote', 'set-url', 'origin', 'https://github.com/acme/shop');
-    assert.match((await run(project, 'init', '--one-file-per-entry')).stderr, /teammates.*need ctx 0\.2\.0/);
+    assert.match((await run(project, 'init', '--one-file-per-entry')).stderr, /New entries go to their own files/);
     assert.doesNotMatch((await run(project, 'init')).stderr, /--one-file-per-entry/);
   });
 
