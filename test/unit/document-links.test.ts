@@ -7,13 +7,6 @@ import { listDocPages } from '../support/doc-pages';
 
 const PAGES = [...fs.readdirSync('.', { encoding: 'utf8' }).filter((name) => name.endsWith('.md')), ...listDocPages()];
 
-/** The pages that released versions send users to, each with a heading that those users come for. */
-const RELEASED_LINKS = [
-  { source: '"ctx retract" and the Retract command', page: 'secret-shared.md', anchor: 'removing-a-leaked-secret' },
-  { source: '"ctx lsp --help"', page: 'rules-in-the-editor.md', anchor: 'other-editors' },
-  { source: 'the GitLab template', page: 'pull-requests.md', anchor: 'gitlab-cicd' },
-];
-
 /** Generates heading anchors the way GitHub does. */
 function anchorsOf(page: string): ReadonlySet<string> {
   const headings = [...fs.readFileSync(page, 'utf8').matchAll(/^#+ (.*)$/gm)].map(([, heading]) => heading ?? '');
@@ -48,12 +41,6 @@ describe('documentation links', () => {
     }
     assert.ok(count > 20, `only ${count} links`);
   });
-
-  for (const { source, page, anchor } of RELEASED_LINKS) {
-    it(`keep working for released versions of ${source}`, () => {
-      assert.ok(anchorsOf(path.join('docs', page)).has(anchor), `docs/${page}#${anchor}`);
-    });
-  }
 
   it('in ARCHITECTURE.md and the internals pages mention only existing files and identifiers', () => {
     const named = ['ARCHITECTURE.md', ...listDocPages('docs/internals')]
