@@ -37,9 +37,6 @@ jobs:
       options: --privileged --init --shm-size 8g
     steps:
       - uses: actions/checkout@v6
-        with:
-          # The compatibility tests build released versions from their commits.
-          fetch-depth: 0
       # Git refuses to use a repository that belongs to another user.
       - run: chown --recursive root .
       - if: matrix.part == 'real-forge' || matrix.part == 'current-git'

@@ -23,9 +23,6 @@ jobs:
       options: --privileged --init --shm-size 8g
     steps:
       - uses: actions/checkout@v6
-        with:
-          # The compatibility tests build released versions from their commits.
-          fetch-depth: 0
       # Git refuses to use a repository that belongs to another user.
       - run: chown --recursive root .
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
@@ -61,9 +58,6 @@ jobs:
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v6
-        with:
-          # The test of an update reads a released extension from the history.
-          fetch-depth: 0
       - uses: actions/setup-node@v6
         with:
           node-version: 24

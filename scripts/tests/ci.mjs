@@ -2,7 +2,6 @@
 //   --shard <i>/<n>   run only one of n shards, which together run everything once
 //   --list            print the checks and tests instead of running them
 
-import { spawnSync } from 'node:child_process';
 import { parseArgs } from 'node:util';
 import { checkNode, ensureTools, isStrict } from '../prepare.mjs';
 import { installFromCondaForge } from '../programs/conda.mjs';
@@ -12,9 +11,6 @@ import { check, install, prepare, wholeSuite } from '../runner/suites.mjs';
 import { close, fileResults, NOTHING, total } from '../runner/summary.mjs';
 import { saveTimes, sortLongestFirst } from '../runner/times.mjs';
 import { CI, listUnscheduledTests } from './plan.mjs';
-
-/** Version 0.11.0. */
-const OLDEST_NEEDED_COMMIT = 'be4bf72c048b361d34d0098885ccd72a6758307a';
 
 /** Why the linters for workflows couldn't be installed. */
 let linterProblem;
@@ -61,18 +57,7 @@ function addBuild(jobs, testPlan) {
   else jobs[jobs.indexOf(tour)] = { ...tour, run: async () => total([await tour.run(), await build()]) };
 }
 
-/** The compatibility tests get released programs from the history. Without it, each would fail on its own, much later. */
-function fetchHistory() {
-  const hasHistory = () => spawnSync('git', ['cat-file', '-e', OLDEST_NEEDED_COMMIT]).status === 0;
-  if (!hasHistory()) spawnSync('git', ['fetch', '--unshallow'], { stdio: 'inherit' });
-  if (hasHistory()) return NOTHING;
-  return failure('The tests need the Git history. Use a full clone, or run "git fetch --unshallow".');
-}
-
 async function runPlan(plan) {
-  const history = fetchHistory();
-  if (history.failed > 0) return close([{ name: 'history', ...history, seconds: 0, cpuSeconds: 0 }]);
-
   const parts = listParts(plan);
   const [checks, processes, applications] = plan.map(withJobs);
   addBuild(checks.jobs, plan.slice(1));

@@ -15,7 +15,6 @@ import {
   RELEASED_PORT,
   takeReleasedPorts,
   unpackReleased,
-  unpackReleasedProgram,
   type Released,
 } from '../support/released';
 import { assertAnswersKept, assertKept, membersOf } from '../support/released-interfaces';
@@ -153,9 +152,8 @@ story('data of release 21d5981', () => {
       assert.equal(answer(sent.stdout).outbox, 0);
     });
 
-    it("a legacy mirror with an archive resumes from the released version's cursor", async () => {
-      const before = unpackReleasedProgram();
-      succeeded(await released.with(before, 'olga', 'billing', 'connection', 'sync'));
+    it('a project without a cache receives the import once', async () => {
+      succeeded(await released.as('olga', 'billing', 'connection', 'sync'));
       const found = succeeded(await released.as('olga', 'billing', 'search', '--json', 'Task 77', '--limit', '100'));
       assert.equal(answer(found.stdout).entries.filter(({ title }) => title === 'Task 77').length, 1);
       const synced = succeeded(await released.as('olga', 'billing', 'connection', 'sync', '--json'));

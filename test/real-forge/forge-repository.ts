@@ -4,6 +4,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { CTX, tempDir } from '../support/processes';
 import { succeeded } from '../support/projects';
+import { Recording } from '../support/recording';
 import type { GiteaServer } from './gitea-server';
 import { createCleanEnv, runProgram } from './programs';
 
@@ -98,4 +99,15 @@ export async function publishRelease(gitea: GiteaServer): Promise<string> {
   fs.rmSync(dist, { recursive: true });
   await mirror.git('checkout', '--quiet', RELEASE_TAG);
   return mirror.dir;
+}
+
+/** Reads the files that `ctx ci setup` of 0.2.0 wrote, and points them to the release that the tests publish. */
+export async function readRecordedJobs(host: 'github' | 'gitlab', ...names: readonly string[]): Promise<Files> {
+  const recording = await Recording.unpack('ci-jobs');
+  const files: Record<string, string> = {};
+  for (const name of names) {
+    const text = fs.readFileSync(recording.path(`users/ada/${host}/${name}`), 'utf8');
+    files[name] = text.replaceAll('v0.2.0', RELEASE_TAG);
+  }
+  return files;
 }

@@ -5,9 +5,8 @@ import { assertJob, createCiToken, formatSqlRule } from '../support/code-host/ho
 import { type HubProcess, startHub } from '../support/hub-process';
 import { CTX, removeTempDirs, tempDir, until } from '../support/processes';
 import { projectAt } from '../support/projects';
-import { unpackReleasedProgram } from '../support/released';
 import { story } from '../support/story';
-import { ForgeRepository, publishRelease, RELEASE_TAG } from './forge-repository';
+import { ForgeRepository, publishRelease, readRecordedJobs, RELEASE_TAG } from './forge-repository';
 import { GiteaRunner } from './gitea-runner';
 import { type GiteaPull, GiteaServer } from './gitea-server';
 import { FORGE_HINT, hasForgePrograms } from './programs';
@@ -41,8 +40,8 @@ describe(`the jobs on Gitea${FORGE_HINT}`, function () {
   it("keeps one comment with the job's own token, from a workflow that 0.2.0 wrote, while the hub is down", async () => {
     const legacy = await ForgeRepository.create(gitea, 'legacy');
     await legacy.commit({ ...formatSqlRule('Use TIMESTAMPTZ'), 'old.sql': 'at TIMESTAMP\n' });
-    await legacy.run(process.execPath, unpackReleasedProgram('160c66d'), ...SETUP, '--host', 'github');
-    await legacy.push();
+    await legacy.run(process.execPath, CTX, ...SETUP, '--host', 'github');
+    await legacy.push(await readRecordedJobs('github', '.github/workflows/ctx.yml'));
     const stopped = await startHub();
     await saveSecret('legacy', 'CTX_JOIN', await invite(stopped, 'reader', '--agent'));
     await stopped.stop();

@@ -7,8 +7,7 @@ import type { JobResult } from '../support/code-host/job-machine';
 import { startHub } from '../support/hub-process';
 import { CTX, removeTempDirs, tempDir } from '../support/processes';
 import { projectAt } from '../support/projects';
-import { unpackReleasedProgram } from '../support/released';
-import { ForgeRepository, publishRelease, RELEASE_TAG } from './forge-repository';
+import { ForgeRepository, publishRelease, readRecordedJobs, RELEASE_TAG } from './forge-repository';
 import { GiteaServer } from './gitea-server';
 import { CONDA_BIN, createCleanEnv, FORGE_HINT, GITLAB_CI_LOCAL, hasForgePrograms, runProgram } from './programs';
 
@@ -64,18 +63,20 @@ describe(`the GitLab template${FORGE_HINT}`, function () {
     removeTempDirs();
   });
 
-  for (const [name, version, getProgram, options] of [
-    ['shop', 'this version', () => CTX, ['--runs-on', 'intranet']],
-    ['legacy', '0.2.0', () => unpackReleasedProgram('160c66d'), []],
+  for (const [name, version] of [
+    ['shop', 'this version'],
+    ['legacy', '0.2.0'],
   ] as const) {
     it(`shares, checks, and deploys while the hub is down, with the files that ${version} writes`, async () => {
       const [hub, project] = await Promise.all([startHub(), ForgeRepository.create(gitea, name, false)]);
       const invite = (...args: readonly string[]): Promise<string> => createCiToken(hub, projectAt(tempDir()), ...args);
-      const ctx = (...args: readonly string[]): Promise<string> => project.run(process.execPath, getProgram(), ...args);
+      const ctx = (...args: readonly string[]): Promise<string> => project.run(process.execPath, CTX, ...args);
       await project.commit({ ...formatSqlRule('Use TIMESTAMPTZ'), '.gitlab-ci.yml': PIPELINE });
       await ctx('join', await invite('ada'));
-      await ctx('ci', 'setup', '--connect', '--from', `acme/ctx-hub@${RELEASE_TAG}`, ...options);
-      await project.push();
+      await ctx('ci', 'setup', '--connect', '--from', `acme/ctx-hub@${RELEASE_TAG}`, '--runs-on', 'intranet');
+      await project.push(
+        name === 'legacy' ? await readRecordedJobs('gitlab', '.gitlab-ci.yml', '.gitlab/ctx.yml') : {},
+      );
       const CTX_SHARE = await invite('--repository', name);
       const CTX_JOIN = await invite('reader', '--agent');
       assertJob(await runPipeline(project, 'main', { CTX_SHARE }), 0, /Shared 1 entry[^]*deployed main/);

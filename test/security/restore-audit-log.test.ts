@@ -11,7 +11,7 @@ import { hubCommand } from '../support/hub-log';
 import { type HubProcess, startHub } from '../support/hub-process';
 import { operate } from '../support/people';
 import { copyWithModes, removeTempDirs, tempDir } from '../support/processes';
-import { unpackReleasedProgram } from '../support/released';
+import { Recording } from '../support/recording';
 import {
   probeToken,
   readAuditLines,
@@ -62,7 +62,7 @@ const EXPECTED = {
 };
 const NOTHING = { ...EXPECTED, untouched: [], agent: [], demoted: [] };
 
-async function probeRestored({ tokens }: LostHub, { dataDir }: Restored): Promise<object> {
+async function probeRestored({ tokens }: Pick<LostHub, 'tokens'>, { dataDir }: Restored): Promise<object> {
   const hub = await startHub({ dataDir });
   const probes = Object.entries(tokens).map(async ([name, token]) => [name, await probeToken(hub, token)] as const);
   return Object.fromEntries(await Promise.all(probes).finally(hub.kill9));
@@ -188,9 +188,9 @@ describe('a restore with an audit log', () => {
   });
 
   it('replays the audit log of a released version', async () => {
-    const old = await loseHub(await startHub({ program: unpackReleasedProgram('a40b16b') }));
-    const restored = await restoreBackup(old.backup, [saveAuditLines(old.lines)]);
-    assert.deepEqual(await probeRestored(old, restored), EXPECTED);
+    const recording = await Recording.unpack<Pick<LostHub, 'tokens'>>('first-audit-log');
+    const restored = await restoreBackup(recording.path('backup'), [recording.path('hub/audit.jsonl')]);
+    assert.deepEqual(await probeRestored(recording.values, restored), EXPECTED);
     assert.deepEqual(codesOf(restored), [...TO_REDO, 'audit_log_legacy', 'mark'].sort());
   });
 });

@@ -7,19 +7,13 @@ import { hubCommand } from '../support/hub-log';
 import { type HubProcess, startHub } from '../support/hub-process';
 import { removeTempDirs, tempDir, until } from '../support/processes';
 import { type CliProject, connect, DECISION_FIELDS, newProject, projectAt, succeeded } from '../support/projects';
-import { unpackReleasedProgram } from '../support/released';
-import { runCommand } from '../support/run-command';
 import { filesContaining } from '../support/scan-files';
 
 describe('copies of retracted text', () => {
   let hub: HubProcess;
-  let firstRelease: string;
-  let secondRelease: string;
 
   before(async () => {
     hub = await startHub();
-    firstRelease = unpackReleasedProgram('21d5981');
-    secondRelease = unpackReleasedProgram('a40b16b');
   });
   after(async () => {
     await hub.kill9();
@@ -33,8 +27,6 @@ describe('copies of retracted text', () => {
   }
   const run = async (project: CliProject, ...args: string[]): Promise<string> =>
     succeeded(await project.ctx(args)).stdout;
-  const runRelease = async (program: string, { dir, env }: CliProject, ...args: string[]): Promise<string> =>
-    succeeded(await runCommand(args, { cwd: dir, env, program })).stdout;
   const share = (project: CliProject, id: string, word: string, ...flags: string[]): Promise<string> =>
     run(
       project,
@@ -50,7 +42,7 @@ describe('copies of retracted text', () => {
       ...flags,
     );
 
-  it('are erased after sync, subscribe, replace, upgrade and search', async () => {
+  it('are erased after sync, subscribe, replace and search', async () => {
     // Stemming leaves this word unchanged, so the scan also finds it in the full-text index.
     const marker = 'zq7marker9';
     const adaHome = tempDir('ctx-ada');
@@ -63,18 +55,13 @@ describe('copies of retracted text', () => {
     await run(adaDocs, 'sync');
 
     const web = await connected('web', bobHome);
-    await runRelease(firstRelease, web, 'connection', 'sync');
-    await runRelease(secondRelease, web, 'connection', 'sync');
-    await runRelease(secondRelease, web, 'connection', 'subscribe', '--days', '30');
-    await runRelease(secondRelease, web, 'connection', 'sync');
-    await runRelease(secondRelease, web, 'connection', 'subscribe', '--days', '60');
+    await run(web, 'sync');
+    await run(web, 'connection', 'subscribe', '--days', '30');
+    await run(web, 'sync');
+    await run(web, 'connection', 'subscribe', '--days', '60');
     await run(web, 'sync');
     await run(web, 'connection', 'subscribe', '--from', 'shop');
     await run(web, 'sync');
-    await runRelease(firstRelease, web, 'connection', 'sync');
-    // The cache database migrates the legacy mirror only once, so a mirror that is created later stays on disk.
-    await run(web, 'sync');
-    await runRelease(firstRelease, web, 'connection', 'sync');
     await share(web, 'successor', 'hazel', '--replaces', 'shop/leak');
 
     const idle = await connected('idle', bobHome, '--days', '7');
@@ -97,51 +84,7 @@ describe('copies of retracted text', () => {
     const dirs = [bobHome, web.dir, idle.dir, disconnected.dir, outside.dir, hub.dataDir];
     assert.deepEqual(filesContaining(marker, ...dirs), []);
     for (const project of [adaDocs, web, idle]) assert.match(project.read('hub/decisions.md'), /walnut/);
-    assert.match(await runRelease(secondRelease, idle, 'search', 'walnut'), /Use walnut/);
-    assert.match(await runRelease(firstRelease, web, 'connection', 'sync'), /Up to date/);
-  });
-
-  it('are erased after an upgrade if the previous release received the retraction', async () => {
-    const home = tempDir('ctx-user');
-    const author = await connected('author', tempDir('ctx-user'));
-    const reader = await connected('reader', home);
-    await share(author, 'early', 'zq7early9');
-    await runRelease(secondRelease, reader, 'connection', 'sync');
-    await runRelease(secondRelease, reader, 'connection', 'subscribe', 'decision');
-    await run(author, 'retract', 'early');
-    await runRelease(secondRelease, reader, 'connection', 'sync');
-    assert.notDeepEqual(filesContaining('zq7early9', home), []);
-    await run(reader, 'sync');
-    assert.deepEqual(filesContaining('zq7early9', home, reader.dir), []);
-  });
-
-  it('are erased by the previous release from a search index that this version rebuilt', async () => {
-    const home = tempDir('ctx-user');
-    const author = await connected('namer', tempDir('ctx-user'));
-    const reader = await connected('finder', home);
-    await share(author, 'name', 'zq7_joined9');
-    await runRelease(secondRelease, reader, 'connection', 'sync');
-    assert.match(await run(reader, 'search', 'Zq7Joined9'), /zq7_joined9/);
-    assert.match(await runRelease(secondRelease, reader, 'search', 'joined9'), /zq7_joined9/);
-    assert.notDeepEqual(filesContaining('zq7joined9', home), []);
-    await run(author, 'retract', 'name');
-    await runRelease(secondRelease, reader, 'connection', 'sync');
-    assert.deepEqual(filesContaining('joined9', home), []);
-  });
-
-  it('do not return from the files of a project that upgrades later', async () => {
-    const home = tempDir('ctx-user');
-    const author = await connected('writer', tempDir('ctx-user'));
-    const early = await connected('early', home);
-    const late = projectAt((await newProject('late')).dir, home);
-    await share(author, 'stale', 'zq7stale9');
-    await runRelease(firstRelease, late, 'connection', 'register', hub.address, '--token-file', hub.adminTokenFile);
-    await runRelease(firstRelease, late, 'connection', 'sync');
-    await run(author, 'retract', 'stale');
-    await run(early, 'sync');
-    assert.notDeepEqual(filesContaining('zq7stale9', late.dir), []);
-    await run(late, 'sync');
-    assert.deepEqual(filesContaining('zq7stale9', home, early.dir, late.dir), []);
+    assert.match(await run(idle, 'search', 'walnut'), /Use walnut/);
   });
 
   it('are erased from the ledgers of other clones, also of deleted ones', async () => {

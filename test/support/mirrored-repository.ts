@@ -62,13 +62,13 @@ export class MirroredRepository {
   }
 
   /** Clones the repository into a user's home folder, without connecting it. */
-  clone(user: Folder, { name = this.name, program }: { name?: string; program?: string } = {}): Folder {
+  clone(user: Folder, { name = this.name }: { name?: string } = {}): Folder {
     git(user, 'clone', '-q', this.remote, `../${name}`);
-    return openFolder(path.join(user.cwd, '..', name), user.env, program);
+    return openFolder(path.join(user.cwd, '..', name), user.env);
   }
 
-  async connect(user: Folder, program?: string): Promise<Folder> {
-    const folder = this.clone(user, program === undefined ? {} : { program });
+  async connect(user: Folder): Promise<Folder> {
+    const folder = this.clone(user);
     await folder.print('connection', 'register', '--project', this.name, '--no-input');
     await folder.print('sync');
     return folder;

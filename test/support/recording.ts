@@ -9,7 +9,7 @@ import path from 'node:path';
 import { type HubProcess, startHub } from './hub-process';
 import { freePort } from './ports';
 import { type Finished, preloading, tempDir, userEnv } from './processes';
-import { succeeded } from './projects';
+import { type CliProject, projectAt, succeeded } from './projects';
 import { relocate } from './relocate';
 import { runCommand } from './run-command';
 import { type Folder, openFolder } from './team';
@@ -106,6 +106,12 @@ export class Recording<Values = unknown> {
     const home = this.path(`users/${user}`);
     // A read waits only a second for the hub, which a busy machine can exceed.
     return openFolder(path.join(home, name), userEnv(home, { ...this.clockEnv, CTX_WAIT_SECONDS: '20' }));
+  }
+
+  /** Like {@link openFolder}, for the helpers that take a project. Its commands see the real time. */
+  openProject(user: string, name: string): CliProject {
+    const home = this.path(`users/${user}`);
+    return projectAt(path.join(home, name), home);
   }
 
   /** Joins the running hub as a new user, and returns a folder that isn't a project. */

@@ -68,7 +68,7 @@ export class RestorableHub {
   }
 
   /** Starts the nodes that aren't running. */
-  async startMissing(options: { program?: string | undefined; peers?: readonly string[] } = {}): Promise<void> {
+  async startMissing(options: { peers?: readonly string[] } = {}): Promise<void> {
     const indexes = [...this.ports.keys()].slice(this.nodes.length);
     this.nodes.push(...(await Promise.all(indexes.map((index) => this.startNode(index, options)))));
     if (this.deployment === 'Raft') await whoLeads(this.nodes.map((hub) => ({ hub, address: hub.address })));
@@ -78,10 +78,9 @@ export class RestorableHub {
     await Promise.all(this.nodes.splice(0).map((node) => node[how]()));
   }
 
-  /** @param program a released version */
-  async restart(program?: string): Promise<void> {
+  async restart(): Promise<void> {
     await this.stop();
-    await this.startMissing({ program });
+    await this.startMissing();
   }
 
   /** Waits until every running node has the same log. */
@@ -162,17 +161,14 @@ export class RestorableHub {
     fs.writeFileSync(this.urlFile, this.database.url(this.schema), { mode: 0o600 });
   }
 
-  private startNode(
-    index: number,
-    { program, peers }: { program?: string | undefined; peers?: readonly string[] } = {},
-  ): Promise<HubProcess> {
+  private startNode(index: number, { peers }: { peers?: readonly string[] } = {}): Promise<HubProcess> {
     const dataDir = this.getDataDir(index);
     const port = this.ports[index] ?? 0;
     if (this.deployment === 'Raft')
-      return startNode({ dataDir, port, secretFile: this.secretFile, program, ...(peers && { peers }) });
+      return startNode({ dataDir, port, secretFile: this.secretFile, ...(peers && { peers }) });
     const args = ['--port', String(port), '--no-rate-limit'];
     if (this.server !== undefined) args.push('--engine', 'postgres', ...this.engineArgs);
-    return startHub({ dataDir, args, ...(program && { program }) });
+    return startHub({ dataDir, args });
   }
 
   private async runBackup(): Promise<string> {

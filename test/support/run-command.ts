@@ -4,7 +4,6 @@
  * in real processes.
  */
 
-import fs from 'node:fs';
 import { createRequire } from 'node:module';
 import type { Program } from '../../core/base/program-io';
 import { ctx, CTX, IN_EDITOR, type Finished, type RunOptions } from './processes';
@@ -17,15 +16,10 @@ const OF_THE_PROCESS = ['NODE_OPTIONS', 'PATH', 'TZ'] as const;
 /** Commands that keep running until they are stopped. */
 const LASTING: ReadonlySet<string | undefined> = new Set(['start', 'listen', 'mcp', 'lsp', 'open']);
 
-/** The oldest release runs a command as soon as it is loaded. */
-const canBeImported = (program: string): boolean =>
-  program === CTX || fs.readFileSync(program, 'utf8').includes('require.main');
-
 export async function runCommand(args: readonly string[], options: Omit<RunOptions, 'wrap'>): Promise<Finished> {
   const { cwd, env = process.env, stdin = '', program = CTX } = options;
   const isSame = OF_THE_PROCESS.every((name) => env[name] === process.env[name]);
-  if (args.slice(0, 2).some((word) => LASTING.has(word)) || !isSame || IN_EDITOR || !canBeImported(program))
-    return ctx(args, options);
+  if (args.slice(0, 2).some((word) => LASTING.has(word)) || !isSame || IN_EDITOR) return ctx(args, options);
   const { run } = createRequire(program)(program) as { run: Program };
   let stdout = '';
   let stderr = '';

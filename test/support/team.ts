@@ -21,7 +21,7 @@ export interface Folder {
   readonly look: (...args: readonly string[]) => Promise<string>;
 }
 
-/** @param program another version of ctx */
+/** @param program another build's `ctx.js` */
 export function openFolder(cwd: string, env: NodeJS.ProcessEnv, program?: string): Folder {
   fs.mkdirSync(cwd, { recursive: true });
   const run: Folder['run'] = (...args) => runCommand(args, { cwd, env, ...(program === undefined ? {} : { program }) });

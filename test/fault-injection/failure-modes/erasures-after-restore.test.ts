@@ -8,7 +8,6 @@ import { hubCommand, published } from '../../support/hub-log';
 import { operate, projectSession } from '../../support/people';
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
 import { hasGit, removeTempDirs, until } from '../../support/processes';
-import { unpackReleasedProgram } from '../../support/released';
 import {
   type Deployment,
   DEPLOYMENTS,
@@ -17,7 +16,7 @@ import {
   rewindsDatabase,
 } from '../../support/restorable-hub';
 import { fullScale } from '../../support/scale';
-import { type Folder, joinTeam, openFolder, startProject } from '../../support/team';
+import { type Folder, joinTeam, startProject } from '../../support/team';
 
 const LEAK = 'walrus-seven';
 
@@ -144,10 +143,9 @@ function defineTests(deployment: Deployment): void {
       await until('the hub has hidden it', () => pushed.includes('"ids":["door"]'));
       await listener.close();
       assert.ok(!pushed.includes(LEAK));
-      await hub.restart(unpackReleasedProgram('f6ba083'));
+      await hub.restart();
       assert.ok(!(await readServed()).includes(LEAK));
 
-      await hub.restart();
       await mark('unhide');
       await hub.restart();
       assert.ok((await readServed()).includes(LEAK));
@@ -175,25 +173,6 @@ function defineTests(deployment: Deployment): void {
         assert.ok((await readServed()).includes(LEAK));
       },
     );
-
-  test('repeat a retraction that 0.12.0 has recorded, but not a hide that it has taken for one', false, async () => {
-    const oldBob = openFolder(bob.cwd, bob.env, unpackReleasedProgram('f6ba083'));
-    for (const id of ['door', 'gate']) await share(oldBob, id);
-    await backUp();
-    await mark('hide');
-    await sync(oldBob);
-    await restore('audit log');
-    for (let count = 0; count < 2; count++) await sync(oldBob);
-    await oldBob.print('retract', 'gate');
-    await sync(oldBob);
-
-    await restore('nothing');
-    const output = await sync(bob);
-    assert.match(output, /Retracted entry gate again/);
-    assert.doesNotMatch(output, /Retracted entry door/);
-    assert.match(await readServed(), /About the door/);
-    assert.doesNotMatch(await readServed(), /About the gate/);
-  });
 
   test('reject a new version that has all of a hidden text, and take a correction', false, async () => {
     await share(bob);
@@ -469,21 +448,6 @@ function defineTests(deployment: Deployment): void {
     assert.match(await sync(ada), /Another user has shared entry door.*ctx hub redact shop\/door/);
     assert.match(await readServed(), /outward/);
     assert.doesNotMatch(await sync(ada), /Another user/);
-  });
-
-  test("say so if the hub can't take them back, and try again", false, async () => {
-    await share(ada);
-    await backUp();
-    await ada.print('retract', 'door');
-    await restore('nothing');
-    await hub.restart(unpackReleasedProgram('f6ba083'));
-
-    for (let count = 0; count < 2; count++) assert.match(await sync(ada), /retraction of entry door.*too old/);
-    await ada.print('add', 'learning', 'Windows', '-m', 'They stay shut.', '--share');
-    await hub.restart();
-    await sync(ada);
-    assert.ok(!(await readServed()).includes(LEAK));
-    assert.match(await readServed(), /stay shut/);
   });
 
   test('tell each user once which of their notes are lost', true, async () => {

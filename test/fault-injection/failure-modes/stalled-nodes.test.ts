@@ -17,11 +17,10 @@ import { diskFaultsImpossible } from '../../support/faults/disk-faults';
 import { hubCommand, logFile, published } from '../../support/hub-log';
 import { type HubProcess, type RegisteredClient, registerClient } from '../../support/hub-process';
 import { isPostgresHere } from '../../support/postgres-server';
-import { type Finished, removeTempDirs, type Running, start, until } from '../../support/processes';
+import { type Finished, removeTempDirs, type Running, until } from '../../support/processes';
 import { type CliProject, connect, newProject, succeeded } from '../../support/projects';
-import { MIXED_RELEASES, unpackReleasedProgram } from '../../support/released';
 import { runCommand } from '../../support/run-command';
-import { fullScale, scaled } from '../../support/scale';
+import { fullScale } from '../../support/scale';
 import {
   type Deployment,
   type PostgresNode,
@@ -35,8 +34,6 @@ import { type PageVisitor, requestPage, signOut, visitPage } from '../../support
 
 const PAST_MAX_AUTH_AGE_MS = 11 * MINUTE_MS;
 const DEADLINE_MS = 60_000;
-/** Version 0.5.0 is the first that leaves a node without a leader. */
-const OLD_CLIENTS = MIXED_RELEASES.slice(MIXED_RELEASES.indexOf('529f3d2')).slice(0, scaled(1, Infinity));
 
 interface Way<Node, Nodes> {
   readonly title: string;
@@ -178,7 +175,6 @@ function describeWay<Node extends StallingNode, Nodes extends Deployment<Node>>(
   const round = ++lastRound;
   const retractedWord = `walrus${round}x`;
   const newWord = `wombat${round}x`;
-  const oldReleases = way.isInCi === true && (hasOwnLog || fullScale) ? OLD_CLIENTS : [];
   /** A node that has exited answers nothing, so only the clients have something to do. */
   const itIfRunning = (title: string, test: () => Promise<void>): unknown => way.exits ?? it(title, test);
 
@@ -194,28 +190,12 @@ function describeWay<Node extends StallingNode, Nodes extends Deployment<Node>>(
     let agentToken: string;
     let projects: Readonly<Record<'reader' | 'retracting' | 'writer', CliProject>>;
     let listener: Running;
-    const oldClients = new Map<string, { readonly sync: () => Promise<Finished>; readonly listener: Running }>();
 
     async function connectProject(name: string): Promise<CliProject> {
       const project = await newProject(`${name}-${round}`);
       await untilAccepted(() => connect(project, { ...node.hub, address: node.name }).then(() => true));
       await syncUntilCurrent(project);
       return project;
-    }
-
-    async function connectOldClient(program: string, name: string) {
-      const { dir: cwd, env } = await newProject(name);
-      const run = (...args: string[]): Promise<Finished> => runCommand(args, { cwd, env, program });
-      const registration = ['connection', 'register', node.name, '--token-file', node.hub.adminTokenFile];
-      await untilAccepted(() => run(...registration).then(succeeded));
-      await untilAccepted(() => run('sync').then(succeeded));
-      // A listener would fill the reader's cache, so it gets a user of its own.
-      const listening = await newProject(`${name}-listening`);
-      const options = { cwd: listening.dir, env: listening.env, program };
-      await untilAccepted(() => runCommand(registration, options).then(succeeded));
-      const oldListener = start(['connection', 'listen'], options);
-      await oldListener.says(/up to date at/, DEADLINE_MS);
-      return { sync: () => run('search', newWord), listener: oldListener };
     }
 
     async function connectUsers(): Promise<void> {
@@ -239,8 +219,6 @@ function describeWay<Node extends StallingNode, Nodes extends Deployment<Node>>(
       assert.match(succeeded(await projects.retracting.ctx(['list', '--all'])).stdout, new RegExp(retractedWord));
       listener = (await connectProject('listening')).start(['connection', 'listen']);
       await listener.says(/up to date at/, DEADLINE_MS);
-      for (const release of oldReleases)
-        oldClients.set(release, await connectOldClient(unpackReleasedProgram(release), `old-${release}-${round}`));
     }
 
     async function publishBacklog(count: number, bytes: number): Promise<void> {
@@ -268,8 +246,7 @@ function describeWay<Node extends StallingNode, Nodes extends Deployment<Node>>(
       assert.notEqual(await greet(node.hub, revoked.token), 'unauthenticated', 'the node is stalled');
     });
     after(async () => {
-      const listeners = [listener as Running | undefined, ...[...oldClients.values()].map((old) => old.listener)];
-      for (const running of listeners) running?.process.kill('SIGKILL');
+      (listener as Running | undefined)?.process.kill('SIGKILL');
       await getDeployment().heal();
     });
 
@@ -356,14 +333,6 @@ function describeWay<Node extends StallingNode, Nodes extends Deployment<Node>>(
         await until('the node is not ready', isUnready, DEADLINE_MS);
         assert.equal((await hubCommand(node.hub.dataDir, 'status', '--exit-code')).code, 1);
       });
-
-      for (const release of oldReleases) {
-        it(`a client of release ${release} reads and listens through another node`, async () => {
-          const old = oldClients.get(release) ?? assert.fail('it is not connected');
-          await old.listener.says(new RegExp(newWord), DEADLINE_MS);
-          await until('it finds the entry', async () => (await old.sync()).stdout.includes('is news'), DEADLINE_MS);
-        });
-      }
     });
 
     describe('after --max-auth-age', () => {

@@ -71,18 +71,18 @@ function restartWork(world: World, laptop: Laptop): void {
 
 export async function shareDraft(world: World): Promise<boolean> {
   const laptop = pickLaptop(world);
-  const { folder, isReleased, files: oldFiles } = laptop;
+  const { folder, files: oldFiles } = laptop;
   const { tree, topics } = changeTree(world, oldFiles);
   laptop.files = tree;
   writeTree(folder.cwd, tree);
   for (const topic of topics) {
     const text = tree.get(topic) ?? oldFiles.get(topic) ?? assert.fail();
-    if (text.kind === 'record' && (isReleased || !tree.has(topic))) continue;
+    if (text.kind === 'record' && !tree.has(topic)) continue;
     const sharing = world.random.chance(0.2) ? ['share', '--changed'] : ['share', '--id', toId(text)];
     const args = tree.has(topic) ? sharing : ['delete', toId(text), '--share'];
     const { code, stderr } = await world.markers.share(() => folder.run(...args));
     // Only a retraction may stop a draft.
-    const isUnhindered = !isReleased && tree.has(topic) && !world.erasedTopics.has(topic);
+    const isUnhindered = tree.has(topic) && !world.erasedTopics.has(topic);
     if (isUnhindered) assert.equal(code, 0, stderr);
   }
   return true;
@@ -147,7 +147,7 @@ async function finishPass(world: World, ...args: readonly string[]): Promise<voi
 
 export async function pushAndPass(world: World): Promise<boolean> {
   world.push();
-  // A released laptop that sees the merge first tries to make its drafts count.
+  // A laptop that sees the merge first must leave its drafts to the mirror.
   const laptop = pickLaptop(world);
   world.git(laptop.folder, 'fetch', '-q');
   await laptop.folder.print('sync');
@@ -196,7 +196,7 @@ async function retract(world: World): Promise<boolean> {
 
 /** Shares a draft of an ADR. Its file stays until the laptop's next change. */
 export async function shareNewRecord(world: World, text: Text): Promise<Laptop> {
-  const laptop = world.random.oneOf(world.laptops.filter(({ isReleased }) => !isReleased)) ?? assert.fail();
+  const laptop = pickLaptop(world);
   writeTree(laptop.folder.cwd, new Map([...laptop.files, [text.topic, text]]));
   await laptop.folder.print('share', toId(text));
   return laptop;
@@ -240,7 +240,7 @@ async function allow(world: World): Promise<boolean> {
   return true;
 }
 
-/** Redacts one record and flags another. A reread must then change nothing but the records' layout. */
+/** Redacts one record and flags another. A reread must then change nothing. */
 async function reread(world: World): Promise<boolean> {
   const reader = world.readers[0] ?? assert.fail();
   const isRecord = (text: string): boolean => text.includes('docs/adr/');
@@ -257,9 +257,15 @@ async function reread(world: World): Promise<boolean> {
   succeeded(await world.operate('mirror', '--reread', '--yes'));
   await finishPass(world, '--now');
   const after = await listRecords();
-  const toFacts = ({ number, first_id, flag, edited }: (typeof after)[number]) => ({ number, first_id, flag, edited });
+  const toFacts = ({ number, first_id, flag, edited, content }: (typeof after)[number]) => ({
+    number,
+    first_id,
+    flag,
+    edited,
+    content,
+  });
   assert.deepEqual(after.map(toFacts), before.map(toFacts));
-  return after.some(({ content }, index) => content !== before[index]?.content);
+  return after.length > 0;
 }
 
 /** Makes a backup, or restores the last one. */

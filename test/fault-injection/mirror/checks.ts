@@ -106,13 +106,12 @@ export async function checkAfterAMonth(world: World): Promise<void> {
 }
 
 /** A laptop has nothing pending or rejected. An up-to-date one also has no chores, whatever its files say. */
-export async function checkLaptop({ folder, isReleased }: Laptop): Promise<void> {
+export async function checkLaptop({ folder }: Laptop): Promise<void> {
   await folder.print('sync');
   const status = await folder.json<{ outbox: number; rejected: { code: string }[]; states: { share_state: string }[] }>(
     'status',
   );
   assert.equal(status.outbox, 0);
-  if (isReleased) return;
   assert.deepEqual(status.rejected, []);
   assert.deepEqual(
     status.states.filter(({ share_state }) => share_state !== 'behind'),

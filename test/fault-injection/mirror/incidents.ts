@@ -50,8 +50,7 @@ function merge(world: World, ...texts: readonly Text[]): Promise<void> {
 
 /** Erases or hides any version that the command can name. */
 async function withhold(world: World, command: Command, isWanted: (version: ServedVersion) => boolean): Promise<void> {
-  const findAuthor = ({ client }: ServedVersion) =>
-    world.laptops.find(({ name, isReleased }) => !isReleased && client.startsWith(`${name}@`));
+  const findAuthor = ({ client }: ServedVersion) => world.laptops.find(({ name }) => client.startsWith(`${name}@`));
   const served = (await world.markers.readServed()).filter((version) => version.topic !== '' && isWanted(version));
   const target = world.random.oneOf(served.filter((version) => command !== 'retract' || findAuthor(version)));
   if (target === undefined) return;
@@ -140,9 +139,9 @@ export async function playIncident(
 
   const log = { current: copyAuditLog(world), old: oldLog, none: undefined }[auditLog];
   await play([`restore with the audit log: ${auditLog}`, () => restore(world, backup, log)]);
-  const syncs = world.laptops.map(({ name, folder, isReleased }): Step => {
+  const syncs = world.laptops.map(({ name, folder }): Step => {
     const sync = () => folder.run('sync');
-    return [`${name} syncs`, () => (isReleased ? sync() : markers.handBack(name, sync))];
+    return [`${name} syncs`, () => markers.handBack(name, sync)];
   });
   await play(...syncs, ['resume', () => pass(world, '--resume', '--yes')]);
   await play(

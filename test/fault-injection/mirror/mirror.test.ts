@@ -4,7 +4,6 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import fc from 'fast-check';
 import { hasGit, removeTempDirs } from '../../support/processes';
-import { succeeded } from '../../support/projects';
 import { scaled } from '../../support/scale';
 import { Random } from '../simulation/random';
 import { ACTIONS, pushAndPass } from './actions';
@@ -33,8 +32,7 @@ async function simulate(world: World): Promise<ReadonlySet<string>> {
   for (const laptop of world.laptops) await checkLaptop(laptop);
   await checkAfterAMonth(world);
 
-  // The model can't follow these, so they come last. A restore may have undone the reread, which new texts would wait for.
-  succeeded(await world.operate('mirror', '--reread', '--yes'));
+  // The model can't follow these, so they come last.
   const commands = world.random.shuffle(COMMANDS);
   for (const [index, auditLog] of world.random.shuffle(AUDIT_LOGS).entries())
     await playIncident(world, auditLog, commands[index] ?? 'retract');

@@ -9,7 +9,6 @@ import { projectSession } from '../../support/people';
 import { freePort } from '../../support/ports';
 import { type Finished, tempDir, userEnv } from '../../support/processes';
 import { succeeded } from '../../support/projects';
-import { unpackReleasedProgram } from '../../support/released';
 import { type Folder, joinTeam, openFolder, startProject } from '../../support/team';
 import type { Random } from '../simulation/random';
 import { Markers, type ServedVersion } from './markers';
@@ -21,7 +20,6 @@ export const REPOSITORY = 'repository@@shop';
 export interface Laptop {
   readonly name: string;
   readonly folder: Folder;
-  readonly isReleased: boolean;
   /** The commit that its work started from. */
   base: Tree;
   files: Tree;
@@ -84,7 +82,7 @@ export class World {
 
   static async start(random: Random): Promise<World> {
     const args = ['--port', String(await freePort()), '--no-rate-limit'];
-    return new World(random, await startHub({ args, program: unpackReleasedProgram('ca7918b') }));
+    return new World(random, await startHub({ args }));
   }
 
   async setUp(): Promise<void> {
@@ -109,19 +107,15 @@ export class World {
     succeeded(await this.operate('mirror', `file://${this.remote}`, '--yes'));
     this.model.runPass(this.tip, this.readLogFacts());
     this.checkedIds = new Set(this.readLog().map(({ id }) => id));
-    // The first pass was that of 0.7.0, so that there is something to reread.
-    await this.hub.stop();
-    await this.restartHub();
-    const released = unpackReleasedProgram('9576f88');
-    for (const [name, program] of [['ada'], ['bob'], ['old', released]] as const) {
-      const user = await joinTeam(this.hub, name, program);
+    for (const name of ['ada', 'bob', 'cy']) {
+      const user = await joinTeam(this.hub, name);
       this.git(user, 'clone', '-q', this.remote, '../shop');
-      const folder = this.record(name, openFolder(path.join(user.cwd, '..', 'shop'), user.env, program));
+      const folder = this.record(name, openFolder(path.join(user.cwd, '..', 'shop'), user.env));
       await folder.print('connection', 'register', '--project', 'shop', '--no-input');
-      this.laptops.push({ name, folder, isReleased: program !== undefined, base: this.tip, files: this.tip });
+      this.laptops.push({ name, folder, base: this.tip, files: this.tip });
     }
-    for (const [name, program] of [['web'], ['docs', released]] as const)
-      this.readers.push(this.record(name, await startProject(await joinTeam(this.hub, name, program), name, program)));
+    for (const name of ['web', 'docs'])
+      this.readers.push(this.record(name, await startProject(await joinTeam(this.hub, name), name)));
   }
 
   get tip(): Tree {

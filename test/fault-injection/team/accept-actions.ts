@@ -62,9 +62,8 @@ async function accept(world: World, folder: Folder, topic: Topic): Promise<void>
     expectThat(world.reader.getStage(topic) === 'current', "6: an accepted entry isn't current", detail);
 }
 
-/** The previous release doesn't have the command. */
 const canAccept = (model: Model, folder: FolderName, topic: Topic): boolean =>
-  KINDS[topic] === 'decision' && model.isOwn(folder, topic) && !model.isReleased(folder);
+  KINDS[topic] === 'decision' && model.isOwn(folder, topic);
 
 export const ACCEPT_ACTIONS = {
   accept: {

@@ -20,16 +20,16 @@ export interface Choice extends Pick<Wish, 'topic' | 'isOverwrite' | 'isDelibera
 export const ifShared = (model: Model, folder: FolderName, topic: Topic): Choice[] =>
   model.getVersions(topic).length + model.getWishes(folder, topic).length > 0 ? [{ topic, what: 'file' }] : [];
 
-/** A change that isn't a share must be held back if the entry has a private edit. The previous release sent both. */
+/** A change that isn't a share must be held back if the entry has a private edit. */
 export const allowChange = (model: Model, folder: FolderName, topic: Topic): Choice[] =>
-  model.hasPrivateEdit(folder, topic) && !model.isReleased(folder) ? [] : ifShared(model, folder, topic);
+  model.hasPrivateEdit(folder, topic) ? [] : ifShared(model, folder, topic);
 
 export function allowRestoration(model: Model, replacement: Topic): Choice[] {
   const topic = model.replaced.get(replacement);
   return topic === undefined ? [] : [{ topic, what: 'restoration' }];
 }
 
-/** The retirement of a replaced entry is sent with its replacement. The previous release sent it immediately. */
+/** The retirement of a replaced entry is sent with its replacement. */
 export function chooseForReplacement(
   model: Model,
   folder: FolderName,
@@ -37,8 +37,8 @@ export function chooseForReplacement(
   oldTopic: Topic,
   shouldShare: boolean,
 ): Choice[] {
-  const retirement = shouldShare || model.isReleased(folder) ? allowChange(model, folder, oldTopic) : [];
-  if (!shouldShare) return retirement;
+  if (!shouldShare) return [];
+  const retirement = allowChange(model, folder, oldTopic);
   return [{ topic, what: 'file', isRequired: true }, ...retirement, ...allowWaiting(model, folder, topic, oldTopic)];
 }
 
@@ -89,8 +89,7 @@ export async function recordSharing(
         ? texts.get(choice.topic)
         : { word: undefined, isRetired: what === 'retirement', isProposed: undefined };
     if (text === undefined) return [];
-    const isOnBranch =
-      !model.isReleased(folder.name) && !history.isOnDefaultBranch() && needsMerge(model, history, choice.topic);
+    const isOnBranch = !history.isOnDefaultBranch() && needsMerge(model, history, choice.topic);
     const merged = isOnBranch ? history.readMerged(choice.topic) : undefined;
     return [
       {
@@ -120,7 +119,7 @@ export async function recordSharing(
   const unsentWishes = wishes.filter((wish) => model.wishes.includes(wish));
   for (const wish of unsentWishes.filter(({ isPromised }) => isPromised))
     expectThat(
-      model.isFulfilled(wish) || model.isReleased(folder.name),
+      model.isFulfilled(wish),
       '3: a command succeeded without sharing',
       `The hub has ${wish.topic} ${describeText(model.getNewest(wish.topic))}`,
     );

@@ -63,14 +63,7 @@ async function editWithCtx(world: World, folder: Folder, topic: Topic, shouldSha
   const { code, stdout, stderr } = await runSharing(world, folder, args, choices, {
     NEW_WORD: model.createWord(oldWord),
   });
-  if (
-    shouldShare &&
-    code === 0 &&
-    wasFlagged &&
-    model.isFlagged(topic) &&
-    KINDS[topic] !== 'rule' &&
-    !model.isReleased(folder.name)
-  )
+  if (shouldShare && code === 0 && wasFlagged && model.isFlagged(topic) && KINDS[topic] !== 'rule')
     expectThat(/flag/i.test(stdout + stderr), '2: a correction silently stays flagged', stdout + stderr);
 }
 
@@ -87,7 +80,7 @@ async function endEntry(
   const answer = await runSharing(world, folder, args, [...choices, ...allowRestoration(model, topic)]);
   const { code, stdout, stderr } = answer;
   const oldTopic = model.replaced.get(topic);
-  if (oldTopic === undefined || !wasCurrent || code !== 0 || model.isReleased(folder.name)) return answer;
+  if (oldTopic === undefined || !wasCurrent || code !== 0) return answer;
   // A teammate's version outlasts a retraction, and still replaces the entry.
   if (args[0] === 'retract' && model.getVisible(topic) !== undefined) return answer;
   const isLeftObsolete = model.getFile(folder.name, oldTopic)?.verdict.includes(getId(model, topic)) === true;
@@ -134,7 +127,7 @@ async function replace(world: World, folder: Folder, oldTopic: Topic, shouldShar
   await add(world, folder, topic, flags, chooseForReplacement(model, folder.name, topic, oldTopic, shouldShare));
 }
 
-/** A proposal changes nothing about the entry that it would replace, except in the previous release. */
+/** A proposal changes nothing about the entry that it would replace. */
 async function propose(world: World, folder: Folder, oldTopic?: Topic): Promise<void> {
   const { model } = world;
   const topic = findUnusedDecision(model);
@@ -144,10 +137,9 @@ async function propose(world: World, folder: Folder, oldTopic?: Topic): Promise<
   if (oldTopic === undefined) return add(world, folder, topic, flags, choices);
   const oldText = model.getFile(folder.name, oldTopic);
   model.replaced.set(topic, oldTopic);
-  const retirement = model.isReleased(folder.name) ? ifShared(model, folder.name, oldTopic) : [];
-  await add(world, folder, topic, [...flags, '--replaces', getId(model, oldTopic)], [...choices, ...retirement]);
+  await add(world, folder, topic, [...flags, '--replaces', getId(model, oldTopic)], choices);
   const isKept = isSameText(model.getFile(folder.name, oldTopic), oldText);
-  expectThat(isKept || model.isReleased(folder.name), '5: a proposal retired an entry', oldTopic);
+  expectThat(isKept, '5: a proposal retired an entry', oldTopic);
 }
 
 /** `ctx review` also sends unshared edits. Without a terminal to ask in, it must say that it did. */
@@ -156,7 +148,7 @@ async function review(world: World, folder: Folder, topic: Topic, run: (choices:
   const wasPrivate = !model.isWordShared(folder.name, topic);
   const { stdout, stderr } = await run(ifShared(model, folder.name, topic));
   const wasSent = wasPrivate && model.getNewest(topic)?.word === model.getFile(folder.name, topic)?.word;
-  if (wasSent && !model.isReleased(folder.name))
+  if (wasSent)
     expectThat(/\bedits?\b/.test(stdout + stderr), '3: a review silently sent a private edit', stdout + stderr);
 }
 
@@ -294,7 +286,7 @@ export const ENTRY_ACTIONS = {
     canRun: (model, folder, topic) => {
       const newest = model.getNewest(topic);
       const hasRetractedText = newest?.isRetracted === true && isSameText(model.getFile(folder, topic), newest);
-      return hasRetractedText && newest.wish.folder === folder && !model.isOffline(folder) && !model.isReleased(folder);
+      return hasRetractedText && newest.wish.folder === folder && !model.isOffline(folder);
     },
     run: shareCorrection,
   },

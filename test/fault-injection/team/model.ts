@@ -53,7 +53,7 @@ export interface Wish {
   readonly isProposed?: boolean | undefined;
   /** The length of the hub's log when the user made the choice. */
   readonly afterSequence: number;
-  /** Set if the choice was made on a branch, and is about a decision. The previous release has no drafts. */
+  /** Set if the choice was made on a branch, and is about a decision. */
   readonly merged?: Merged | undefined;
   /** Whether it may count at once even on a branch, because no merge will ever bring it to the default branch. */
   readonly mayCountNow?: boolean;
@@ -111,11 +111,7 @@ export class Model {
   private readonly flaggedTopics = new Set<Topic>();
   private readonly retractions = new Map<Topic, Retraction>();
 
-  /** @param releasedUser the user who runs the previous release */
-  constructor(
-    readonly releasedUser: User | undefined,
-    private readonly readMerged: (folder: FolderName, topic: Topic) => Merged,
-  ) {}
+  constructor(private readonly readMerged: (folder: FolderName, topic: Topic) => Merged) {}
 
   getFile(folder: FolderName, topic: Topic): Text | undefined {
     return this.files.get(folder)?.get(topic);
@@ -168,10 +164,6 @@ export class Model {
 
   isShallow(folder: FolderName): boolean {
     return folder === 'dee';
-  }
-
-  isReleased(folder: FolderName): boolean {
-    return FOLDERS[folder].user === this.releasedUser;
   }
 
   /** Whether a current entry has a flag that nobody has answered. */
@@ -360,7 +352,7 @@ export class Model {
   /** An edit may still contain the secret, so only a deliberate choice made after the retraction may send one. */
   private findBypassedRetraction({ topic, word }: Text, wish: Wish): Retraction | undefined {
     const retraction = this.retractions.get(topic);
-    if (retraction === undefined || word === '' || wish.user === this.releasedUser) return undefined;
+    if (retraction === undefined || word === '') return undefined;
     // An edit of a version that readers still get repeats nothing that was erased.
     const visibleWords = this.getVersions(topic).flatMap((old) => (old.isRetracted ? [] : old.word));
     const isOutlived = (erased: string): boolean =>
@@ -375,7 +367,7 @@ export class Model {
 
   /** Returns the last version from another folder, if the text's author hasn't seen it. */
   private findLostEdit(text: Arrival, wish: Wish): Version | undefined {
-    if (wish.isOverwrite === true || wish.user === this.releasedUser) return undefined;
+    if (wish.isOverwrite === true) return undefined;
     // Text that counts may replace a draft, and whoever edits that text needn't have seen the draft either.
     const hasCounted = this.getVersions(text.topic).some(({ isDraft }) => !isDraft);
     // A draft that was shared as an overwrite has already discarded the versions before it.
@@ -388,10 +380,7 @@ export class Model {
       (version) => !version.isDraft || version.isRetracted || openDrafts.includes(version),
     );
     const last = versions.findLast(
-      (version) =>
-        version.wish.folder !== wish.folder ||
-        version.wish.isOverwrite === true ||
-        version.wish.user === this.releasedUser,
+      (version) => version.wish.folder !== wish.folder || version.wish.isOverwrite === true,
     );
     if (last === undefined || last.isRetracted || last.wish.folder === wish.folder || text.word === '')
       return undefined;

@@ -96,7 +96,7 @@ async function playRounds(world: World, seed: number): Promise<void> {
 }
 
 async function simulate(deployment: Deployment, seed: number): Promise<void> {
-  const world = new World(undefined);
+  const world = new World();
   const file = `${TRANSCRIPT_FOLDER}/${needsPostgres(deployment) ? 'database' : 'restores'}-${seed}.log`;
   try {
     await world.start(deployment);

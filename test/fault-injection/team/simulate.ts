@@ -16,9 +16,6 @@ export interface Outcome {
   readonly error: Error | undefined;
 }
 
-/** As the first step of a trace, makes Cy run the previous release. */
-const RELEASED_STEP = 'cy uses-0.5.0';
-
 /** Every clone of the shop starts with two shared decisions and a shared rule. */
 async function setUp(world: World): Promise<void> {
   await world.start();
@@ -35,8 +32,8 @@ async function setUp(world: World): Promise<void> {
   world.observe();
 }
 
-async function runTeam(hasReleasedUser: boolean, act: (player: Player) => Promise<void>): Promise<Outcome> {
-  const world = new World(hasReleasedUser ? 'cy' : undefined);
+async function runTeam(act: (player: Player) => Promise<void>): Promise<Outcome> {
+  const world = new World();
   const player = new Player(world);
   const error = await setUp(world)
     .then(() => act(player))
@@ -45,7 +42,7 @@ async function runTeam(hasReleasedUser: boolean, act: (player: Player) => Promis
       (reason: unknown) => (reason instanceof Error ? reason : new Error(String(reason))),
     );
   await world.stop();
-  return { trace: [...(hasReleasedUser ? [RELEASED_STEP] : []), ...player.trace], transcript: world.transcript, error };
+  return { trace: player.trace, transcript: world.transcript, error };
 }
 
 /** Checks take most of the time, so a quick run ends with only one of each user's folders. */
@@ -63,8 +60,8 @@ const OPENING = [
 ];
 
 /** Runs random steps. Then everyone goes online and syncs, so that every user is checked at least once. */
-export const simulate = (seed: number, stepCount: number, hasReleasedUser: boolean): Promise<Outcome> =>
-  runTeam(hasReleasedUser, async (player) => {
+export const simulate = (seed: number, stepCount: number): Promise<Outcome> =>
+  runTeam(async (player) => {
     for (const step of OPENING) await player.play(step);
     // Some commands aren't possible when their turn comes, so there are more commands than steps.
     for (const command of generateCommands(seed, 3 * stepCount))
@@ -75,8 +72,8 @@ export const simulate = (seed: number, stepCount: number, hasReleasedUser: boole
   });
 
 export const replay = (trace: readonly string[]): Promise<Outcome> =>
-  runTeam(trace.includes(RELEASED_STEP), async (player) => {
-    for (const step of trace) if (step !== RELEASED_STEP) await player.play(step);
+  runTeam(async (player) => {
+    for (const step of trace) await player.play(step);
   });
 
 const getFault = ({ error }: Outcome): string | undefined =>

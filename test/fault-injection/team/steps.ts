@@ -32,7 +32,7 @@ const ACTIONS: Readonly<Record<string, Action>> = {
   sync: { weight: 6, run: (world, folder) => syncAndCheck(world, folder) },
   'follow-advice': {
     weight: 3,
-    canRun: (model, folder) => !model.isOffline(folder) && !model.isReleased(folder),
+    canRun: (model, folder) => !model.isOffline(folder),
     run: followAdvice,
   },
 };

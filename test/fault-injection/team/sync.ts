@@ -47,7 +47,7 @@ function checkMergedDrafts(model: Model, folder: Folder): void {
     }
 }
 
-/** @returns the folder's status, unless the user is offline or runs the previous release */
+/** @returns the folder's status, unless the user is offline */
 export async function syncAndCheck(world: World, folder: Folder): Promise<Status | undefined> {
   const { model } = world;
   const { code, stderr } = await world.ctx(folder, ['sync']);
@@ -58,7 +58,6 @@ export async function syncAndCheck(world: World, folder: Folder): Promise<Status
   const sendsWorktree = folder.name === 'ada' && !isOffline;
   const wishes = model.wishes.filter((wish) => wish.folder === folder.name || (sendsWorktree && wish.user === 'ada'));
   if (!isOffline) model.withdraw(wishes);
-  if (model.isReleased(folder.name)) return undefined;
 
   const { stdout } = await world.ctx(folder, ['status', '--json']);
   const status = JSON.parse(stdout) as Status;

@@ -42,10 +42,9 @@ describe('a simulated team (needs Git and a POSIX shell)', function () {
 
   for (let run = 0; run < RUNS; run++) {
     const seed = (fc.readConfigureGlobal().seed ?? 1) + run;
-    const hasReleasedUser = seed % 3 === 2;
-    it(`keeps the invariants for ${STEPS_PER_RUN} steps with seed ${seed}${hasReleasedUser ? ' and a user on 0.5.0' : ''}`, async () => {
+    it(`keeps the invariants for ${STEPS_PER_RUN} steps with seed ${seed}`, async () => {
       takeUnexercised();
-      const outcome = await simulate(seed, STEPS_PER_RUN, hasReleasedUser);
+      const outcome = await simulate(seed, STEPS_PER_RUN);
       if (outcome.error !== undefined) fail(await shorten(outcome, SHORTEN_MS), `seed ${seed}`);
       assert.ok(outcome.trace.length >= STEPS_PER_RUN);
       assert.deepEqual(takeUnexercised(), [], 'every invariant was exercised');

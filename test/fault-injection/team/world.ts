@@ -10,7 +10,6 @@ import { operate } from '../../support/people';
 import { PostgresServer } from '../../support/postgres-server';
 import { CTX, type Finished, removeTempDirs, tempDir, userEnv } from '../../support/processes';
 import { logOf, succeeded } from '../../support/projects';
-import { unpackReleasedProgram } from '../../support/released';
 import { type Deployment, needsPostgres, RestorableHub } from '../../support/restorable-hub';
 import { runCommand } from '../../support/run-command';
 import { TcpProxy } from '../../support/tcp-proxy';
@@ -68,8 +67,8 @@ export class World {
   private shallowCloneCount = 0;
   private branchCount = 0;
 
-  constructor(releasedUser: User | undefined) {
-    this.model = new Model(releasedUser, (name, topic) => new History(this.getFolder(name)).readMerged(topic));
+  constructor() {
+    this.model = new Model((name, topic) => new History(this.getFolder(name)).readMerged(topic));
   }
 
   async start(deployment: Deployment = 'a single hub'): Promise<void> {
@@ -186,13 +185,9 @@ export class World {
     );
   }
 
-  private getProgram(name: Place['name']): string {
-    return name !== 'reader' && this.model.isReleased(name) ? unpackReleasedProgram('529f3d2') : CTX;
-  }
-
   async ctx({ name, dir, env }: Place, args: readonly string[], moreEnv: NodeJS.ProcessEnv = {}): Promise<Finished> {
     if (name !== 'reader') this.model.activate(name);
-    const done = await runCommand(args, { cwd: dir, env: { ...env, ...moreEnv }, program: this.getProgram(name) });
+    const done = await runCommand(args, { cwd: dir, env: { ...env, ...moreEnv } });
     const record = `${name}$ ctx ${args.join(' ')}\n${done.stdout}${done.stderr}[exit code ${String(done.code)}]`;
     this.transcript.push(record);
     if (name !== 'reader') this.model.recordRejections(name, done.stderr);
@@ -203,7 +198,7 @@ export class World {
   /** Calls a tool of `ctx mcp`, which runs only for this call. A tool's error counts as exit code 65. */
   async callTool(folder: Folder, tool: string, args: Record<string, unknown>): Promise<Answer> {
     this.model.activate(folder.name);
-    const agent = await startAgent(folder, undefined, { command: [process.execPath, this.getProgram(folder.name)] });
+    const agent = await startAgent(folder, undefined, { command: [process.execPath, CTX] });
     const { text, isError } = await agent.attempt(tool, args).finally(agent.close);
     this.transcript.push(`${folder.name}$ MCP ${tool} ${JSON.stringify(args)}\n${text}${isError ? '\n[error]' : ''}`);
     return { code: isError ? 65 : 0, stdout: text, stderr: '' };

@@ -11,9 +11,9 @@ import { parse as parseToml } from 'smol-toml';
 import { parse as parseYaml } from 'yaml';
 import { APPROVED_COMMANDS } from '../../../core/client/agent-files/approvals';
 import { git } from '../../support/git';
-import { ctx, removeTempDirs, tempDir, withSlashes } from '../../support/processes';
+import { removeTempDirs, tempDir, withSlashes } from '../../support/processes';
 import { newProject, projectAt, succeeded, type CliProject } from '../../support/projects';
-import { unpackReleasedProgram } from '../../support/released';
+import { Recording } from '../../support/recording';
 
 const SKILL = 'skills/draft-rules/SKILL.md';
 const SERVER = { command: 'ctx', args: ['mcp'] };
@@ -604,7 +604,7 @@ describe('ctx agent --install', () => {
     ['new', {}],
     ['existing', FILES],
   ] as const) {
-    it(`upgrades what release a40b16b wrote to ${title} files, with no duplicates`, async () => {
+    it(`upgrades a recorded setup in ${title} files, with no duplicates`, async () => {
       write(project.dir, files);
       const before = snapshot(project.dir);
       const clients = ['--client', 'claude', 'cursor', 'codex', 'antigravity', 'gemini'];
@@ -619,8 +619,8 @@ describe('ctx agent --install', () => {
       const fresh = readAll();
       succeeded(await uninstall());
 
-      const released = { cwd: project.dir, env: project.env, program: unpackReleasedProgram('a40b16b') };
-      succeeded(await ctx(['agent', '--install', ...clients], released));
+      const recording = await Recording.unpack('agent-setups');
+      fs.cpSync(recording.path(`users/ada/${title}`), project.dir, { recursive: true });
       assert.doesNotMatch(succeeded(await install(...clients)).stderr, /customized/);
       assert.deepEqual(readAll(), fresh);
       succeeded(await uninstall());

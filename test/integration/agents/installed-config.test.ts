@@ -11,7 +11,7 @@ import { findCommand } from '../../../core/machine/files/platform';
 import { startAgent } from '../../support/agent-client';
 import { CTX, removeTempDirs, run, start, tempDir, type Finished } from '../../support/processes';
 import { newProject, succeeded, type CliProject } from '../../support/projects';
-import { unpackReleasedProgram } from '../../support/released';
+import { Recording } from '../../support/recording';
 import { writeFiles } from '../../support/rule-project';
 import { runCommand } from '../../support/run-command';
 
@@ -22,6 +22,17 @@ function folderOf(programs: Readonly<Record<string, string>>): string {
   const dir = tempDir('ctx-path');
   for (const [name, file] of Object.entries(programs)) fs.symlinkSync(file, path.join(dir, name));
   return dir;
+}
+
+/** Creates a `ctx` that has no stop hook, and answers every other hook in Claude Code's format. */
+function createOutdatedProgram(): string {
+  const file = path.join(tempDir('ctx-outdated'), 'ctx');
+  const response = JSON.stringify({
+    hookSpecificOutput: { hookEventName: 'SessionStart', additionalContext: 'Hello' },
+  });
+  const script = `#!/bin/sh\ncase "$*" in *--stop*) exit 64 ;; *--hook*) echo '${response}' ;; *) exec node '${CTX}' "$@" ;; esac\n`;
+  fs.writeFileSync(file, script, { mode: 0o755 });
+  return file;
 }
 
 /** Creates a login shell whose profile prints a greeting and sets the given PATH. */
@@ -145,22 +156,24 @@ describe('the configuration written by ctx agent --install (needs a POSIX shell)
 
   it('is reported by doctor if the agent would not use it', async () => {
     const own = await newProject('web');
-    const released = unpackReleasedProgram('a40b16b');
+    const outdated = createOutdatedProgram();
     const as = async (program: string, onPath: string, args: readonly string[], cwd = own.dir): Promise<string> => {
       const env = { ...own.env, PATH: folderOf({ ctx: onPath, node: process.execPath }) };
       return succeeded(await start(args, { cwd, env, program }).finished).stdout;
     };
     const doctor = (onPath = CTX): Promise<string> => as(CTX, onPath, ['doctor']);
-    await as(released, released, ['agent', '--install', '--client', 'claude']);
+    const recording = await Recording.unpack('agent-setups');
+    for (const name of ['.claude', '.mcp.json', 'AGENTS.md'])
+      fs.cpSync(recording.path(`users/ada/new/${name}`), path.join(own.dir, name), { recursive: true });
     assert.match(await doctor(), /^WARN {2}agents .*hooks are missing or out of date/m);
     succeeded(await own.ctx(['agent', 'install']));
-    assert.match(await doctor(released), /^WARN {2}agents +GitHub Copilot: the agent would ignore the response/m);
+    assert.match(await doctor(outdated), /^WARN {2}agents +GitHub Copilot: the agent would ignore the response/m);
     assert.match(await as(CTX, CTX, ['doctor'], own.file('')), /In a subfolder, Claude Code won't run the hooks/);
     writeFiles(own, { '.claude/settings.local.json': '{ "disabledMcpjsonServers": ["ctx"] }' });
     assert.match(await doctor(), /^WARN {2}agents +Claude Code: the ctx server is turned off/m);
     succeeded(await own.ctx(['agent', 'uninstall']));
     succeeded(await own.ctx(['agent', 'install', '--client', 'antigravity']));
-    assert.match(await doctor(released), /^WARN {2}agents +agents run an older ctx/m);
+    assert.match(await doctor(outdated), /^WARN {2}agents +agents run an older ctx/m);
   });
 
   it("is completed for VS Code's chat on doctor's advice, and removed with the files that Copilot shares", async () => {

@@ -9,8 +9,8 @@ import { findAdvice, followAdvice, hasPowerShell } from '../../support/advice';
 import { startHub } from '../../support/hub-process';
 import { newMachine } from '../../support/people';
 import { freePort, NETWORK_ADDRESS } from '../../support/ports';
-import { copyWithModes, ctx, type Finished, removeTempDirs, tempDir, until, userEnv } from '../../support/processes';
-import { unpackReleasedProgram } from '../../support/released';
+import { copyWithModes, type Finished, removeTempDirs, tempDir, until, userEnv } from '../../support/processes';
+import { Recording } from '../../support/recording';
 import { runCommand } from '../../support/run-command';
 import { hasTerminal, startOnTerminal } from '../../support/terminal';
 
@@ -202,14 +202,16 @@ describe('a background hub', () => {
     assert.equal((await startAndStop()).lost, undefined);
   });
 
-  it("warns that a backup from 0.5.0 doesn't show its hub's protections", async () => {
-    const released = { ...at(), program: unpackReleasedProgram('529f3d2') };
-    for (const args of [['start', '--daemon', '--port', port, '--approve-registrations'], ['backup', 'old'], ['stop']])
-      assert.equal((await ctx(['hub', ...args, '--data-dir', dataDir], released)).code, 0);
+  it("warns about a recorded backup that doesn't show its hub's protections", async () => {
+    const recording = await Recording.unpack('backup-without-options');
+    const oldBackup = recording.path('backup');
+    dataDir = recording.dataDir;
+    await start(['--port', port, '--approve-registrations']);
+    await hub(['stop']);
     const restore = async (backup: string): Promise<string> => (await hub(['restore', backup, '--yes'])).stderr;
-    assert.doesNotMatch(await restore('old'), /warning/, 'the saved options still apply');
+    assert.doesNotMatch(await restore(oldBackup), /warning/, 'the saved options still apply');
     dataDir = path.join(tempDir('ctx-server'), 'data');
-    assert.match(await restore('old'), /warning: the backup doesn't show which options/);
+    assert.match(await restore(oldBackup), /warning: the backup doesn't show which options/);
     await start(['--port', port]);
     await hub(['backup', 'new']);
     await hub(['stop']);

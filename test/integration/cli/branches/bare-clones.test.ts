@@ -7,9 +7,8 @@ import { getDefaultProjectName } from '../../../../core/client/project/project-d
 import { commit, git } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { invited } from '../../../support/people';
-import { ctx, hasGit, removeTempDirs, tempDir } from '../../../support/processes';
+import { hasGit, removeTempDirs, tempDir } from '../../../support/processes';
 import { type CliProject, connect, logOf, newProject, projectAt, succeeded } from '../../../support/projects';
-import { unpackReleasedProgram } from '../../../support/released';
 
 describe('worktrees of a bare clone or a submodule (needs Git)', () => {
   let hub: HubProcess;
@@ -95,17 +94,14 @@ describe('worktrees of a bare clone or a submodule (needs Git)', () => {
     assert.equal(await share(later, 'From a sparse submodule'), 'pricing');
   });
 
-  it('keeps a project that 0.5.0 named "main", explains the name, and gives advice that works', async () => {
+  it('keeps a project that is named after its worktree, explains the name, and gives advice that works', async () => {
     const main = cloneBare('billing/.bare')('billing/main');
-    const released = { cwd: main.dir, env: main.env, program: unpackReleasedProgram('529f3d2') };
-    for (const args of [
-      ['join', await invited(hub, 'ada')],
-      ['init', '--share'],
-      ['add', 'convention', 'From 0.5.0', '--share'],
-    ])
-      succeeded(await ctx(args, released));
-    assert.equal(await share(main, 'After the upgrade'), 'main');
-    assert.match(succeeded(await main.ctx(['list'])).stdout, /From 0\.5\.0/);
+    succeeded(await main.ctx(['join', await invited(hub, 'ada')]));
+    succeeded(await main.ctx(['connection', 'register', '--project', 'main']));
+    // A project that was named by default has no file with its name.
+    fs.rmSync(main.file('project.yml'), { force: true });
+    assert.equal(await share(main, 'From main again'), 'main');
+    assert.match(succeeded(await main.ctx(['list'])).stdout, /From main again/);
     let output = '';
     for (const args of [['doctor'], ['init', '--share'], ['status']]) {
       const { stdout, stderr } = succeeded(await main.ctx(args));
@@ -114,7 +110,7 @@ describe('worktrees of a bare clone or a submodule (needs Git)', () => {
     }
     const [, ...commands] = /"ctx (init[^"]+)".*: ctx (share \S+ \S+)/.exec(output) ?? assert.fail(output);
     for (const command of commands) succeeded(await main.ctx(command.split(' ')));
-    const origins = logOf(hub).flatMap(({ content, origin }) => (content === 'From 0.5.0' ? origin : []));
+    const origins = logOf(hub).flatMap(({ content, origin }) => (content === 'From main again' ? origin : []));
     assert.deepEqual(origins, ['main', 'billing']);
     assert.doesNotMatch(succeeded(await main.ctx(['status'])).stderr, /named/);
   });

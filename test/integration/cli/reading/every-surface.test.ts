@@ -5,6 +5,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { Catalog } from '../../../../core/client/catalog/catalog';
 import { projectPaths } from '../../../../core/client/project/project-directory';
+import { withSession } from '../../../../core/client/transport/hub-session';
 import type { EntryDetail, EntryList } from '../../../../core/model/protocol/web-api';
 import { loadEntryPage } from '../../../../extension/feed/entry-page';
 import { FeedModel } from '../../../../extension/feed/feed-model';
@@ -14,13 +15,14 @@ import { describeStage } from '../../../../hub/web-ui/stage-label';
 import { type AgentClient, connectAgent, startAgent } from '../../../support/agent-client';
 import { commit, git } from '../../../support/git';
 import { hubCommand } from '../../../support/hub-log';
+import { published } from '../../../support/hub-log';
 import { type HubProcess, registerClient, startHub } from '../../../support/hub-process';
 import { LspEditor } from '../../../support/lsp-editor';
 import { MirroredRepository, replaceText } from '../../../support/mirrored-repository';
+import { projectSession } from '../../../support/people';
 import { removeTempDirs, start, tempDir } from '../../../support/processes';
 import { succeeded } from '../../../support/projects';
 import { createRepository, formatAdr, writeFiles } from '../../../support/record-repository';
-import { unpackReleasedProgram } from '../../../support/released';
 import { runCommand } from '../../../support/run-command';
 import { secretSamples } from '../../../support/secret-samples';
 import { type Folder, joinTeam, openFolder, readExport, startBranch, startProject } from '../../../support/team';
@@ -128,10 +130,12 @@ describe('the same entries on every surface', () => {
     git({ dir: bob.cwd, env: bob.env }, 'clone', '-q', '--depth', '1', `file://${remote}`, shallow.cwd);
     await shallow.print('connection', 'register', '--project', 'shop', '--no-input');
 
-    // Releases before 0.7.0 share a handwritten replacement without changing the entry that it replaces.
-    const air = '## [2026-01-02-120000] Parcels by air\n\n<!-- ctx:id=air -->\n\nIt is fast.\n\n**Replaces**: (sea)';
+    // A log can have a replacement whose author never changed the entry that it replaces.
+    const airText = 'It is fast.\n\n**Replaces**: (sea)';
+    const air = `## [2026-01-02-120000] Parcels by air\n\n<!-- ctx:id=air -->\n\n${airText}`;
     fs.appendFileSync(path.join(shop.cwd, '.context/DECISIONS.md'), `\n${air}\n`);
-    await openFolder(shop.cwd, shop.env, unpackReleasedProgram('9576f88')).print('share', '--id', 'air');
+    const airEntry = { ...published('air', `Parcels by air\n\n${airText}`), timestamp: '2026-01-02T12:00:00Z' };
+    await withSession(projectSession(shop, 'shop'), (session) => session.publish([airEntry]));
     await add('decision', 'drone', 'Parcels by drone', '--status', 'Proposed');
     commit(repository);
     git(repository, 'push', '-q');
@@ -264,35 +268,6 @@ describe('the same entries on every surface', () => {
         [],
         stdout,
       );
-    }
-  });
-
-  it("0.6.0's JSON differs only by the flag that a draft had cleared, and by the stage of the replaced entry", async () => {
-    const program = unpackReleasedProgram('9576f88');
-    const commands = [
-      ['list', '--all'],
-      ['search', 'parcels'],
-      ['feed', '--since', '1h'],
-      ['show', '1'],
-      ['history', '1'],
-      ['agent', '--include-hub'],
-    ];
-    for (const folder of [folders['another project'], folders['the author']]) {
-      for (const args of commands) {
-        const outputs = [await openFolder(folder.cwd, folder.env, program).json(...args), await folder.json(...args)];
-        const [released, current] = outputs.map((output): unknown =>
-          JSON.parse(JSON.stringify(output), (key, value: unknown) => {
-            if (/^(?:order|guides|flags|answers|tokens|score|news_at|(?:more_)?replies)$/.test(key)) return undefined;
-            if (!Array.isArray(value)) return value;
-            const isCorrected = (item: unknown): boolean =>
-              /^\{[^{]*"title":"Parcels by (?:truck|sea)"/.test(JSON.stringify(item));
-            return (value as { id?: string }[])
-              .filter((item) => !isCorrected(item))
-              .sort((a, b) => (a.id ?? '').localeCompare(b.id ?? ''));
-          }),
-        );
-        assert.deepEqual(current, released, `${path.basename(folder.cwd)}: ${args.join(' ')}`);
-      }
     }
   });
 

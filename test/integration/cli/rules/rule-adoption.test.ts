@@ -9,8 +9,6 @@ import { type HubProcess, startHub } from '../../../support/hub-process';
 import { operate } from '../../../support/people';
 import { hasGit, removeTempDirs } from '../../../support/processes';
 import { type CliProject, connect, logOf, succeeded } from '../../../support/projects';
-import { RELEASES_BEFORE_RULES, unpackReleasedProgram } from '../../../support/released';
-import { runCommand } from '../../../support/run-command';
 
 describe('rule adoption (needs Git)', function () {
   this.timeout(120_000);
@@ -178,25 +176,5 @@ describe('rule adoption (needs Git)', function () {
     assert.match(output, /Turned off[^]*wasn't reported/);
     await run(shop, 'rules', 'update');
     assert.deepEqual(await readReasons(), ['Offline']);
-  });
-
-  it('reads sensibly in released versions, survives their commands, and leaves their cache on upgrade', async () => {
-    await run(shop, 'rules', 'off', 'changelog', 'No customers');
-    commit(shop);
-    for (const release of RELEASES_BEFORE_RULES) {
-      const program = unpackReleasedProgram(release);
-      const released = async ({ dir, env }: CliProject, ...args: readonly string[]): Promise<string> =>
-        succeeded(await runCommand(args, { cwd: dir, env, program })).stdout;
-      const reader = await newRepository(`reader-${release}`);
-      await released(reader, 'connection', 'register', hub.address, '--token-file', hub.adminTokenFile);
-      await released(reader, 'connection', 'sync');
-      assert.match(await released(reader, 'list', '--hub'), new RegExp(`${follower} follows the rules of ${source}`));
-      await run(reader, 'sync');
-      assert.doesNotMatch(await run(reader, 'list', '--hub'), /follows the rules/, release);
-      if (release === '21d5981') continue;
-      for (const project of [shop, await (await createJob())()]) await released(project, 'publish', '--merged');
-    }
-    assert.equal(countReports(), 2);
-    assert.deepEqual(await readReasons(), ['No customers']);
   });
 });

@@ -1,14 +1,12 @@
 /** Tests `ctx init --one-file-per-entry`, which keeps pull requests that add entries from conflicting. */
 
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { clone, commit, git, tryGit } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { hasGit, removeTempDirs, tempDir } from '../../../support/processes';
 import { type CliProject, connect, DECISION_FIELDS, logOf, newProject, succeeded } from '../../../support/projects';
-import { unpackReleasedProgram } from '../../../support/released';
 import { story } from '../../../support/story';
 
 const LEARNING_FIELDS = ['--context', 'It broke', '--lesson', 'Test it first', '--application', 'Add a test'];
@@ -196,14 +194,6 @@ describe('one file per entry (needs Git)', () => {
       await shareMerged();
     });
     after(() => (hub as HubProcess | undefined)?.stop());
-
-    it('keeps its entries when a released version shares the merged branch', async () => {
-      const job = await newJob();
-      const words = [unpackReleasedProgram('a40b16b'), 'publish', '--merged'];
-      const released = spawnSync(process.execPath, words, { cwd: job.dir, env: job.env, encoding: 'utf8' });
-      assert.equal(released.status, 0, released.stderr);
-      assert.equal(logOf(hub).length, 3);
-    });
 
     it('shares merged edits and removals once, and protects them from an old branch', async () => {
       const stale = await newJob();

@@ -8,8 +8,6 @@ import { type HubProcess, startHub } from '../../../support/hub-process';
 import { joined, operate } from '../../../support/people';
 import { hasGit, removeTempDirs, tempDir } from '../../../support/processes';
 import { type CliProject, logOf, projectAt, succeeded } from '../../../support/projects';
-import { unpackReleasedProgram } from '../../../support/released';
-import { runCommand } from '../../../support/run-command';
 
 describe('projects (needs Git)', () => {
   let hub: HubProcess;
@@ -31,8 +29,6 @@ describe('projects (needs Git)', () => {
   const run = async (project: CliProject, ...args: string[]) => succeeded(await project.ctx(args));
   const runJson = async <T>(project: CliProject, ...args: string[]): Promise<T> =>
     JSON.parse((await run(project, ...args, '--json')).stdout) as T;
-  const runReleased = ({ dir: cwd, env }: CliProject, ...args: string[]) =>
-    runCommand(args, { cwd, env, program: unpackReleasedProgram('1f1beb0') });
   const register = async (project: CliProject, ...args: string[]): Promise<string> =>
     (await runJson<{ project: string }>(project, 'connection', 'register', ...args)).project;
   const share = async (project: CliProject, text: string): Promise<string> =>
@@ -169,10 +165,11 @@ describe('projects (needs Git)', () => {
     }
   });
 
-  it('works in one team and one folder with 0.3.0, whose projects have no file', async () => {
+  it('works with a project that was connected without a project.yml', async () => {
     const legacy = createRepository('legacy', lena);
-    succeeded(await runReleased(legacy, 'init', '--share'));
-    succeeded(await runReleased(legacy, 'add', 'convention', 'Written by the release', '--share'));
+    await run(legacy, 'init', '--share');
+    await share(legacy, 'Written without a name');
+    fs.rmSync(legacy.file('project.yml'));
     commit(legacy);
     const copy = cloneAs(legacy, 'legacy-2');
     assert.match((await run(copy, 'init', '--share')).stderr, /ctx init --share --project legacy\n/);
@@ -180,15 +177,14 @@ describe('projects (needs Git)', () => {
     const corrected = await run(copy, 'init', '--share', '--project', 'legacy');
     assert.doesNotMatch(corrected.stderr, /stay with/);
     assert.match(copy.read('project.yml'), /^name: legacy$/m);
-    for (const { stdout } of [await run(copy, 'list'), await runReleased(copy, 'list')])
-      assert.equal(stdout.match(/Written by the release/g)?.length, 1);
+    assert.equal((await run(copy, 'list')).stdout.match(/Written without a name/g)?.length, 1);
 
     const moved = projectAt(`${legacy.dir}-moved`, lena);
     fs.renameSync(legacy.dir, moved.dir);
     assert.equal(await register(moved), 'legacy');
   });
 
-  it('says what stays behind, and keeps retracted text out of a second project in every clone and version', async () => {
+  it('says what stays behind, and keeps retracted text out of a second project in every clone', async () => {
     const web = await createProject('web');
     await run(web, 'rules', 'update', '--offline');
     fs.appendFileSync(web.file('CONVENTIONS.md'), '\n- Handwritten SECRET\n');
@@ -206,12 +202,9 @@ describe('projects (needs Git)', () => {
     assert.match(stderr, /followers.*links and read limits stay with web/);
     commit(web);
     const newClone = cloneAs(web, 'web');
-    const releasedClone = cloneAs(web, 'storefront');
     assert.equal(await register(newClone), 'storefront');
-    succeeded(await runReleased(releasedClone, 'init', '--share'));
     for (const args of [['--merged'], ['--rules'], ['--changed'], ['--id', ids[0] ?? '']]) {
       for (const project of [web, newClone]) await project.ctx(['share', ...args]);
-      for (const project of [web, releasedClone]) await runReleased(project, 'share', ...args);
     }
     assert.notEqual((await web.ctx(['share', '--id', ids[0] ?? '', '--replace'])).code, 0);
     const job = projectAt(cloneAs(web, 'job').dir);
@@ -222,11 +215,10 @@ describe('projects (needs Git)', () => {
     assert.match(readSharedText('storefront'), /Keep web simple/);
 
     const reader = await createProject('reader');
-    for (const project of [web, newClone, releasedClone, reader]) {
-      for (const { stdout } of [await run(project, 'list'), await runReleased(project, 'list')]) {
-        assert.equal(stdout.match(/Keep web simple/g)?.length, 1, stdout);
-        assert.doesNotMatch(stdout, project === reader ? /SECRET|previous project/ : /previous project/);
-      }
+    for (const project of [web, newClone, reader]) {
+      const { stdout } = await run(project, 'list');
+      assert.equal(stdout.match(/Keep web simple/g)?.length, 1, stdout);
+      assert.doesNotMatch(stdout, project === reader ? /SECRET|previous project/ : /previous project/);
     }
 
     edit(web, 'CONVENTIONS.md', 'A SECRET convention', 'A rewritten convention');

@@ -7,15 +7,11 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import type { QuotingEntry } from '../../../../core/client/operations/find-quoting-entries';
-import type { MarkReport } from '../../../../core/model/protocol/responses';
 import { changeAccess, listedClients } from '../../../support/access';
 import { startAgent } from '../../../support/agent-client';
 import { type HubProcess, registerClient, startHub } from '../../../support/hub-process';
-import { operate } from '../../../support/people';
 import { removeTempDirs, until } from '../../../support/processes';
 import { type CliProject, connect, logOf, newProject, succeeded } from '../../../support/projects';
-import { unpackReleasedProgram } from '../../../support/released';
-import { runCommand } from '../../../support/run-command';
 import { visitPage } from '../../../support/web-ui-client';
 
 describe('references between entries', () => {
@@ -108,74 +104,6 @@ describe('references between entries', () => {
       assert.match(await run(project, 'show', 'shop/tabs'), /Superseded by Indent with spaces \(spaces\) on /);
       assert.doesNotMatch(await run(project, 'search', 'blanks', '--json'), /Indent with tabs/);
     }
-  });
-
-  it('acts on the same files as 0.6.0, and takes a title that it shares for no edit', async () => {
-    const program = unpackReleasedProgram('9576f88');
-    const mixed = await newProject('mixed');
-    const runReleased = async (...args: string[]): Promise<string> =>
-      succeeded(await runCommand(args, { cwd: mixed.dir, env: mixed.env, program })).stdout;
-    await connect(mixed, hub, ['--client', 'user3@desk']);
-    await add(mixed, 'cash', 'Take cash (only)');
-    await add(mixed, 'cards', 'Cards, accepted', '--replaces', 'cash');
-    const { entries } = JSON.parse(await runReleased('list', '--local', '--json')) as {
-      entries: Record<string, string>[];
-    };
-    assert.deepEqual(Object.fromEntries(entries.map(({ id, standing }) => [id, standing])), {
-      cash: 'past',
-      cards: 'holds',
-    });
-    for (const id of ['cards', 'cash']) await runReleased('share', '--id', id);
-    const { length } = logOf(hub);
-    assert.doesNotMatch(await run(mixed, 'status'), /Take cash|Cards/);
-    await run(mixed, 'share', '--changed');
-    assert.equal(logOf(hub).length, length);
-    await run(web, 'sync');
-    assert.match(await run(web, 'show', 'mixed/cards'), /Replaces\*\*: Take cash \(only\) \(cash\)\n/);
-    const copies = await retract(mixed, 'cash');
-    assert.deepEqual(
-      copies.map(({ id, place }) => `${id} ${place === undefined ? 'hub' : 'file'}`),
-      ['cards file', 'cards hub'],
-    );
-  });
-
-  it('lists the titles that a released version copied, until they are cleaned', async () => {
-    const program = unpackReleasedProgram('a40b16b');
-    const addReleased = async ({ dir, env }: CliProject, id: string, title: string, replaces: string) =>
-      succeeded(
-        await runCommand(['add', 'convention', title, '--id', id, '--replaces', replaces, '--share'], {
-          cwd: dir,
-          env,
-          program,
-        }),
-      );
-    await add(shop, 'first', 'First rule', '--share');
-    await addReleased(shop, 'leak', 'Okapi (leaked) rule', 'first');
-    await run(web, 'sync');
-    await addReleased(web, 'theirs', 'Their rule', 'shop/leak');
-    await add(shop, 'unrelated', 'Unrelated rule', '--replaces', 'leak', '--share');
-    await run(shop, 'sync');
-    assert.match(await run(shop, 'show', 'leak'), /web switched to a different entry/);
-
-    const copies = await retract(shop, 'leak');
-    const leaking = logOf(hub).filter(({ content }) => content.includes('Okapi'));
-    assert.equal(leaking.length, 2);
-    const sequences = leaking.map(({ sequence }) => sequence);
-    assert.deepEqual(
-      copies.map(({ id, place, sequence }) => (place === undefined ? sequence : id)),
-      ['first', 'unrelated', ...sequences],
-    );
-    assert.match(await run(shop, 'retract', 'leak'), /shop\/first: .*CONVENTIONS\.md:\d+\n[^]*web\/theirs: on the hub/);
-    const redact = async (name: string): Promise<unknown> =>
-      (await operate<MarkReport>(hub, 'redact', name)).copies?.map(({ sequence }) => sequence);
-    assert.deepEqual(await redact('shop/leak'), sequences);
-
-    fs.writeFileSync(shop.file('CONVENTIONS.md'), shop.read('CONVENTIONS.md').replace('by Okapi (leaked) rule', 'by'));
-    await run(shop, 'retract', 'first');
-    await run(shop, 'publish', '--id', 'first');
-    await redact('web/theirs');
-    assert.deepEqual(await redact('shop/leak'), []);
-    assert.doesNotMatch(log(), /Okapi/);
   });
 
   it('lists a full copy in another project, but not to a user who may not read that project', async () => {

@@ -3,6 +3,8 @@
  */
 
 import { execFileSync } from 'node:child_process';
+import fs from 'node:fs';
+import path from 'node:path';
 import { userEnv } from '../../../support/processes';
 import { copyProgramAs } from '../../../support/relabeled-program';
 import { hubDataDir } from './hub';
@@ -18,4 +20,23 @@ export const OLD_VERSION = '0.13.0';
 export function startOldHub(home: string, dir: string, port: number): void {
   const words = ['hub', 'start', '--daemon', '--port', String(port), '--data-dir', hubDataDir(home)];
   execFileSync(process.execPath, [copyProgramAs(OLD_VERSION, dir), ...words], { env: userEnv(home), stdio: 'pipe' });
+}
+
+/**
+ * Packages the built extension as {@link OLD_VERSION}.
+ * @returns the path of the VSIX in `dir`
+ */
+export function packageOldExtension(dir: string): string {
+  const source = path.join(dir, 'source');
+  for (const name of ['.vscodeignore', 'LICENSE', 'agent-plugin', 'dist', 'media'])
+    fs.cpSync(name, path.join(source, name), { recursive: true, filter: (file) => !file.endsWith('.map') });
+  copyProgramAs(OLD_VERSION, path.join(source, 'dist'));
+  const manifest = JSON.parse(fs.readFileSync('package.json', 'utf8')) as object;
+  fs.writeFileSync(path.join(source, 'package.json'), JSON.stringify({ ...manifest, version: OLD_VERSION }));
+
+  const vsix = path.join(dir, 'old.vsix');
+  const options = ['--no-dependencies', '--allow-missing-repository', '--out', vsix];
+  const vsce = path.resolve('node_modules/@vscode/vsce/vsce');
+  execFileSync(process.execPath, [vsce, 'package', ...options], { cwd: source, stdio: 'pipe' });
+  return vsix;
 }

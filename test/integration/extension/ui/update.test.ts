@@ -1,24 +1,22 @@
-/** Updates the released extension to this version. Nothing that the old version set up may depend on its folder. */
+/** Updates the extension from a copy that has an older version number. Nothing that the copy set up may depend on its folder. */
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { startAgent } from '../../../support/agent-client';
-import { readArchivedProgram } from '../../../support/build-release';
 import { commit, git } from '../../../support/git';
 import { removeTempDirs, tempDir, until, userEnv } from '../../../support/processes';
 import { story } from '../../../support/story';
 import { Driver } from '../support/driver';
 import { freePort, readHub } from '../support/hub';
-import { CURRENT_VERSION } from '../support/old-hub';
+import { CURRENT_VERSION, OLD_VERSION, packageOldExtension } from '../support/old-hub';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
 
-const RELEASED_VSIX = '43802b8.vsix';
 const DEADLINE_MS = 60_000;
 
-story('updating the extension from 0.4.0', function () {
+story('updating the extension', function () {
   this.timeout(300_000);
   const { shots, ...setup } = uiSetup();
   let bench: Workbench;
@@ -44,8 +42,7 @@ story('updating the extension from 0.4.0', function () {
 
   before(async () => {
     const machineSettings = { 'ctxHub.localHub.port': await freePort() };
-    const vsix = path.join(tempDir(), RELEASED_VSIX);
-    fs.writeFileSync(vsix, readArchivedProgram(RELEASED_VSIX));
+    const vsix = packageOldExtension(tempDir('ctx-vsix'));
     bench = await openWorkbench({ ...setup, vsix, machineSettings });
     git({ ...getProject(), dir: bench.dir }, 'init', '-q', 'shop');
   });
@@ -57,15 +54,15 @@ story('updating the extension from 0.4.0', function () {
     removeTempDirs();
   });
 
-  it('sets up a hub, agents and the merge driver with 0.4.0', async () => {
+  it('sets up a hub, agents and the merge driver with the old version', async () => {
     await open();
     await window.clickWelcome('Share a Decision');
     await window.page.locator('.editor-instance .monaco-editor.focused').waitFor();
     await window.fillIn('Keep prices in cents', 'Floats lost a cent per order.');
     await window.lens('Share').click();
     await window.status(/Shared as #1/);
-    assert.equal(readHub(bench.home)?.version, '0.4.0');
-    assert.match(readDriver(), /ctx-hub-0\.4\.0/);
+    assert.equal(readHub(bench.home)?.version, OLD_VERSION);
+    assert.match(readDriver(), /merge-file/);
     runShell("ctx add rule logger 'Use the logger' --globs '*.js' --forbid console");
     runShell('ctx agent install claude cursor');
     commit(getProject());
@@ -79,14 +76,14 @@ story('updating the extension from 0.4.0', function () {
   it('restarts the hub after the update, without the old folders', async () => {
     await window.page.close({ runBeforeUnload: true });
     bench.install(setup.vsix);
-    fs.rmSync(path.join(bench.dir, 'extensions', 'ctx-hub.ctx-hub-0.4.0'), { recursive: true });
+    fs.rmSync(path.join(bench.dir, 'extensions', `ctx-hub.ctx-hub-${OLD_VERSION}`), { recursive: true });
     await open();
     await window.connected();
-    await window.clickToast('The local hub is running version 0.4.0', 'Restart Hub');
+    await window.clickToast(`The local hub is running version ${OLD_VERSION}`, 'Restart Hub');
     await until('the new hub runs', () => readHub(bench.home)?.version === CURRENT_VERSION, DEADLINE_MS);
     await window.connected();
     // The extension removes this copy once it has been unused for a week.
-    fs.rmSync(path.join(getBinDir(), '0.4.0'), { recursive: true });
+    fs.rmSync(path.join(getBinDir(), OLD_VERSION), { recursive: true });
   });
 
   it('merges entries', () => {
@@ -94,7 +91,7 @@ story('updating the extension from 0.4.0', function () {
     assert.equal(runShell('ctx list decision').match(/Decision (?:one|two)/g)?.length, 2);
   });
 
-  it("runs the agents' server and hooks, and upgrades Cursor's", async () => {
+  it("runs the agents' server and hooks, and adds Cursor's if they are missing", async () => {
     const { dir, env } = getProject();
     const agent = await startAgent({ dir, env }, '2025-11-25', { command: ['ctx'] });
     const found = await agent.call('search_team_knowledge', { query: 'prices' }).finally(() => agent.close());
@@ -104,6 +101,7 @@ story('updating the extension from 0.4.0', function () {
     fs.writeFileSync(path.join(dir, 'a.js'), 'console.log(1);\n');
     const stopHook = readHooks('.claude/settings.json').find((command) => command.includes('--stop')) ?? '';
     assert.match(runShell(stopHook), /Use the logger/);
+    fs.rmSync(path.join(dir, '.cursor/hooks.json'));
     assert.match(runShell('ctx doctor'), /Cursor: hooks are missing or out of date/);
     runShell('ctx agent install');
     assert.equal(readHooks('.cursor/hooks.json').length, 2);

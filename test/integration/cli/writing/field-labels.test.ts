@@ -1,22 +1,20 @@
-/** However its label is spelled, a change to a field has the same effect for this version and for 0.8.0. */
+/** However its label is spelled, a change to a field has the same effect. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import fc from 'fast-check';
-import { parseText } from '../../core/model/context-files/add-inputs';
-import type { MetadataFields } from '../../core/model/context-files/metadata-fields';
-import { updateEntry } from '../../core/model/context-files/update-entry';
-import { toStanding } from '../../core/model/entry/standing';
-import { getDeclaredStage } from '../../core/model/entry/status';
-import { setField, setStatusField } from '../../core/model/fields/edit';
-import { METADATA_FIELD_NAMES } from '../../core/model/fields/field-table';
-import { renderField } from '../../core/model/fields/labels';
-import { getField } from '../../core/model/fields/parse';
-import { buildRetiredFields, isRemoval, REMOVED_STATUS } from '../../core/model/lifecycle/verdicts';
-import { removeTempDirs } from '../support/processes';
-import { newProject, succeeded } from '../support/projects';
-import { unpackReleasedProgram } from '../support/released';
-import { runCommand } from '../support/run-command';
+import { parseText } from '../../../../core/model/context-files/add-inputs';
+import type { MetadataFields } from '../../../../core/model/context-files/metadata-fields';
+import { updateEntry } from '../../../../core/model/context-files/update-entry';
+import { toStanding } from '../../../../core/model/entry/standing';
+import { getDeclaredStage } from '../../../../core/model/entry/status';
+import { setField, setStatusField } from '../../../../core/model/fields/edit';
+import { METADATA_FIELD_NAMES } from '../../../../core/model/fields/field-table';
+import { renderField } from '../../../../core/model/fields/labels';
+import { getField } from '../../../../core/model/fields/parse';
+import { buildRetiredFields, isRemoval, REMOVED_STATUS } from '../../../../core/model/lifecycle/verdicts';
+import { removeTempDirs } from '../../../support/processes';
+import { newProject, succeeded } from '../../../support/projects';
 
 const listSpellings = (name: string): string[] => [
   `**${name}**: `,
@@ -97,8 +95,7 @@ describe('a change to a field', () => {
       }
     fs.writeFileSync(project.file('DECISIONS.md'), files.decision);
     fs.writeFileSync(project.file('CONVENTIONS.md'), files.convention);
-    const options = { cwd: project.dir, env: project.env, program: unpackReleasedProgram('cfabd05') };
-    const { stdout } = succeeded(await runCommand(['list', '--json', '--limit', '5000'], options));
+    const { stdout } = succeeded(await project.ctx(['list', '--json', '--limit', '5000']));
     const { entries } = JSON.parse(stdout) as { entries: { title: string; standing: string }[] };
     assert.deepEqual(new Map(entries.map(({ title, standing }) => [title, standing])), expected);
   });

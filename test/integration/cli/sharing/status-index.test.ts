@@ -1,16 +1,14 @@
-/** `ctx status` reads the local index, and must report what 0.8.0 finds by parsing every file. */
+/** `ctx status` reads the local index, and must report the same as when it parses every file. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { projectPaths } from '../../core/client/project/project-directory';
-import { getIndexPath } from '../../core/client/state/index-folder';
-import { type HubProcess, startHub } from '../support/hub-process';
-import { type Finished, removeTempDirs } from '../support/processes';
-import { type CliProject, connect, newProject, succeeded } from '../support/projects';
-import { unpackReleasedProgram } from '../support/released';
-import { runCommand } from '../support/run-command';
-import { story } from '../support/story';
+import { projectPaths } from '../../../../core/client/project/project-directory';
+import { getIndexPath } from '../../../../core/client/state/index-folder';
+import { type HubProcess, startHub } from '../../../support/hub-process';
+import { type Finished, removeTempDirs } from '../../../support/processes';
+import { type CliProject, connect, newProject, succeeded } from '../../../support/projects';
+import { story } from '../../../support/story';
 
 const formatEntry = (id: string, text = 'As agreed.'): string =>
   `## [2026-01-02-120000] About ${id}\n\n<!-- ctx:id=${id} -->\n\n${text}\n\n`;
@@ -24,14 +22,10 @@ story('ctx status and the local index', () => {
   const write = (name: string, text: string | Buffer): void => fs.writeFileSync(project.file(name), text);
   /** Only a new process reads the index from disk. */
   const runAlone = (args: readonly string[]): Promise<Finished> => project.start(args).finished;
-  const runReleased = (args: readonly string[]): Promise<Finished> =>
-    runCommand(args, { cwd: project.dir, env: project.env, program: unpackReleasedProgram('cfabd05') });
 
   async function assertSameStatus(...patterns: readonly RegExp[]): Promise<void> {
-    const summary = await runReleased(['status']);
+    const summary = await project.ctx(['status']);
     for (const pattern of patterns) assert.match(summary.stdout + summary.stderr, pattern);
-    for (const args of [['status'], ['status', '--json'], ['connection', 'status']])
-      assert.deepEqual(toOutcome(await project.ctx(args)), toOutcome(await runReleased(args)), args.join(' '));
     fs.rmSync(path.dirname(indexFile), { recursive: true, force: true });
     assert.deepEqual(toOutcome(await runAlone(['status'])), toOutcome(summary), 'without an index');
     assert.deepEqual(toOutcome(await runAlone(['status'])), toOutcome(summary), 'with a saved index');

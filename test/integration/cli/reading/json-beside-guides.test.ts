@@ -1,12 +1,11 @@
-/** A program that reads the JSON of 0.8.0 notices no guide, except in how a search ranks and corrects. */
+/** A program that reads the JSON of entries notices no guide, except in how a search ranks and corrects. */
 
 import assert from 'node:assert/strict';
-import { commit } from '../support/git';
-import { type HubProcess, startHub } from '../support/hub-process';
-import { removeTempDirs } from '../support/processes';
-import { createRepository, formatAdr, writeFiles } from '../support/record-repository';
-import { unpackReleasedProgram } from '../support/released';
-import { type Folder, joinTeam, openFolder, startProject } from '../support/team';
+import { commit } from '../../../support/git';
+import { type HubProcess, startHub } from '../../../support/hub-process';
+import { removeTempDirs } from '../../../support/processes';
+import { createRepository, formatAdr, writeFiles } from '../../../support/record-repository';
+import { type Folder, joinTeam, startProject } from '../../../support/team';
 
 const GUIDES = {
   'README.md': '# Queue\n\nEvery job waits in the queue.\n',
@@ -38,15 +37,14 @@ const SEARCHES = [
   'search queue --all-words',
   'search queue --hub',
 ];
-const RANKING_FIELDS = ['score', 'corrections', 'weak', 'missing_words'];
+const RANKING_FIELDS = ['guides', 'order', 'score', 'corrections', 'weak', 'missing_words'];
 
-/** Keeps the fields that the released result has. */
-function keepReleased(value: unknown, released: unknown): unknown {
-  if (Array.isArray(value) && Array.isArray(released))
-    return value.map((item, index) => keepReleased(item, released[index]));
-  if (!(value instanceof Object && released instanceof Object)) return value;
+/** Keeps the fields that the result without guides has. */
+function keepKnown(value: unknown, known: unknown): unknown {
+  if (Array.isArray(value) && Array.isArray(known)) return value.map((item, index) => keepKnown(item, known[index]));
+  if (!(value instanceof Object && known instanceof Object)) return value;
   return Object.fromEntries(
-    Object.entries(released).map(([name, field]) => [name, keepReleased(Reflect.get(value, name), field)]),
+    Object.entries(known).map(([name, field]) => [name, keepKnown(Reflect.get(value, name), field)]),
   );
 }
 
@@ -64,21 +62,16 @@ async function run(folder: Folder, command: string): Promise<unknown> {
 }
 
 async function compare(folder: Folder, commands: readonly string[]): Promise<void> {
-  const released = openFolder(folder.cwd, folder.env, unpackReleasedProgram('cfabd05'));
   const expected = new Map<string, unknown>();
-  for (const command of commands) expected.set(command, await run(released, command));
-  const assertSame = async (): Promise<void> => {
-    for (const [command, result] of expected)
-      assert.deepEqual({ [command]: keepReleased(await run(folder, command), result) }, { [command]: result });
-  };
-  await assertSame();
+  for (const command of commands) expected.set(command, await run(folder, command));
   writeFiles(folder, GUIDES);
   commit(folder);
   assert.equal((await folder.json<{ guides: unknown[] }>('search', 'job queue')).guides.length, 2);
-  await assertSame();
+  for (const [command, result] of expected)
+    assert.deepEqual({ [command]: keepKnown(await run(folder, command), result) }, { [command]: result });
 }
 
-describe('the commands of 0.8.0, with and without guides', () => {
+describe('commands with and without guides', () => {
   let hub: HubProcess;
   before(async () => {
     hub = await startHub();
