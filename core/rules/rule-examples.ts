@@ -11,7 +11,6 @@ import {
   type LineCondition,
 } from './checks/changed-lines';
 import type { Check } from './checks/check-kind';
-import { isExtendedKind } from './checks/check-kinds';
 import { CHANGE_TYPES } from './checks/forbid-change-check';
 import { hasPatterns, type Rule, type RuleProblem } from './formats/model';
 import { expandBraces } from './patterns/globs';
@@ -144,19 +143,3 @@ export function findWrongExamples(rule: Rule): RuleProblem[] {
       .map((text) => toProblem('fail', text, "doesn't break the rule")),
   ];
 }
-
-/** Warns about a rule whose examples need a check that ctx 0.3.0 skips, beside one that it runs. */
-export function findExampleWarnings(rule: Rule): RuleProblem[] {
-  const extendedCheck = rule.checks.find(({ kind }) => isExtendedKind(kind));
-  const checks = rule.checks.filter(({ kind }) => !isExtendedKind(kind));
-  if (extendedCheck === undefined || checks.length === 0 || findWrongExamples(rule).length > 0) return [];
-  const message = `ctx 0.3.0 skips ${extendedCheck.kind}, so teammates who still run it would get an error for these examples. Move that check to a rule of its own.`;
-  return findWrongExamples({ ...rule, checks })
-    .slice(0, 1)
-    .map(({ file, line }) => ({ file, line, severity: 'warning', message }));
-}
-
-export const checkRuleExamples = (rule: Rule): RuleProblem[] => [
-  ...findWrongExamples(rule),
-  ...findExampleWarnings(rule),
-];

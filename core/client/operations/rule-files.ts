@@ -6,7 +6,7 @@ import { sha256Hex } from '../../machine/files/sha256';
 import { toRuleEntryId } from '../../model/entry/rule-id';
 import { getRuleNameFromPath } from '../../rules/formats/rule-file';
 import { parseRuleFolders } from '../../rules/formats/rule-folder';
-import { checkRuleExamples } from '../../rules/rule-examples';
+import { findWrongExamples } from '../../rules/rule-examples';
 import { loadLocalRules } from '../rules/rule-files';
 
 /** @returns each rule's path within the project, by the rule's ID */
@@ -32,7 +32,7 @@ export function checkRuleText(file: string, text: string): string[] {
   const { rules, problems } = parseRuleFolders([
     { file, pathInFolder: path.basename(file), read: () => Buffer.from(text) },
   ]);
-  const allProblems = [...problems, ...rules.flatMap(checkRuleExamples)];
+  const allProblems = [...problems, ...rules.flatMap(findWrongExamples)];
   const listMessages = (severity: string): string[] =>
     allProblems
       .filter((problem) => problem.severity === severity)

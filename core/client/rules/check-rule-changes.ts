@@ -9,11 +9,12 @@
 import fs from 'node:fs';
 import { decodeTextFile } from '../../base/decode';
 import { groupBy } from '../../base/group-by';
+import { sha256Hex } from '../../machine/files/sha256';
 import { explainPartialClone } from '../../machine/git/baselines';
 import { MAX_FOLLOWED_FILE_BYTES } from '../../rules/base/limits';
 import { getBaseKind } from '../../rules/checks/check-kinds';
 import type { RuleSource } from '../../rules/formats/config';
-import { describeSourceSettings, getFollowedFile } from '../../rules/formats/followed-file';
+import { describeSourceSettings, getFollowedFile, reformatFollowedFile } from '../../rules/formats/followed-file';
 import type { Rule } from '../../rules/formats/model';
 import { createSuccessorLookup, findWeakenings, type Weakening } from '../../rules/weakening';
 import { checkProject, type ProjectCheck, type ProjectCheckOptions } from './check-project';
@@ -184,12 +185,14 @@ function findFollowedFileEdits(root: string, { followedTexts }: CommittedRules):
     const currentText = (bytes && decodeTextFile(bytes)) ?? '';
 
     const versionHeader = removeWhitespace(readVersionHeader(previousText));
-    const isEdited =
-      versionHeader !== '' &&
-      versionHeader === removeWhitespace(readVersionHeader(currentText)) &&
-      removeWhitespace(previousText) !== removeWhitespace(currentText);
+    if (versionHeader === '' || versionHeader !== removeWhitespace(readVersionHeader(currentText))) continue;
+    if (removeWhitespace(previousText) === removeWhitespace(currentText)) continue;
+    // Regenerating a file that has `rule-settings` blocks changes its text, but none of its rules.
+    const regeneratedText = reformatFollowedFile(id, previousText, sha256Hex);
+    if (removeWhitespace(regeneratedText) === removeWhitespace(currentText)) continue;
+
     const message = `Edits the rules from ${id} without a new version of that source`;
-    if (isEdited) weakenings.push({ id, kind: 'edited', file, line: 1, message });
+    weakenings.push({ id, kind: 'edited', file, line: 1, message });
   }
   return weakenings;
 }

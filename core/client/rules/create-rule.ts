@@ -9,7 +9,7 @@ import { requireCheckedOut } from '../../machine/git/sparse-checkout';
 import { formatRuleFile, type RuleDefinition } from '../../rules/formats/format-rule';
 import { type Rule, RULES_DIR } from '../../rules/formats/model';
 import { parseRuleFolders } from '../../rules/formats/rule-folder';
-import { findExampleWarnings, findWrongExamples } from '../../rules/rule-examples';
+import { findWrongExamples } from '../../rules/rule-examples';
 import type { ProjectRules } from './load-rules';
 
 /** Builds the rule file's text and parses the result, so that an invalid rule is never written. */
@@ -17,7 +17,7 @@ export function buildRuleFile(
   name: string,
   definition: RuleDefinition,
 ): { readonly rule: Rule; readonly text: string; readonly warnings: readonly string[] } {
-  const text = formatRuleFile(definition, { hideMappings: true });
+  const text = formatRuleFile(definition);
   const ruleFile = { file: `${RULES_DIR}/${name}.md`, pathInFolder: `${name}.md`, read: () => Buffer.from(text) };
   const {
     rules: [rule],
@@ -27,7 +27,7 @@ export function buildRuleFile(
     rule === undefined ? problems.filter(({ severity }) => severity === 'error') : findWrongExamples(rule);
   if (problem !== undefined) throw new HubError('bad_data', problem.message);
   if (rule?.name !== name) throw new HubError('usage', `"${name}" is reserved. Choose another rule name.`);
-  return { rule, text, warnings: [...problems, ...findExampleWarnings(rule)].map(({ message }) => message) };
+  return { rule, text, warnings: problems.map(({ message }) => message) };
 }
 
 /**

@@ -9,7 +9,7 @@ import { findRepositoryRoot } from '../../machine/git/repository';
 import { createSparseError, listOmittedFiles } from '../../machine/git/sparse-checkout';
 import { type RuleProblem, RULES_CONFIG_FILE, RULES_DIR, isNamedRule } from '../../rules/formats/model';
 import { listSkippedFileProblems } from '../../rules/formats/rule-folder';
-import { checkRuleExamples } from '../../rules/rule-examples';
+import { findWrongExamples } from '../../rules/rule-examples';
 import { listRulePaths, loadCommittedRules } from './committed-rules';
 import { hasRuleFiles } from './has-rule-files';
 import { loadProjectRules, type ProjectRules } from './load-rules';
@@ -192,7 +192,7 @@ export const listRuleProblems = (rules: ProjectRules, ruleNames?: readonly strin
   // The index is out of date whenever a rule is being written, and says nothing about that rule.
   ...rules.problems.filter(({ kind }) => kind !== 'index' || ruleNames === undefined),
   ...listSkippedFileProblems(rules.skippedFiles),
-  ...rules.localRules.filter((rule) => isNamedRule(rule, ruleNames)).flatMap(checkRuleExamples),
+  ...rules.localRules.filter((rule) => isNamedRule(rule, ruleNames)).flatMap(findWrongExamples),
 ];
 
 export async function listUnreachablePaths({

@@ -6,7 +6,7 @@ import { groupBy } from '../../base/group-by';
 import type { FileViolation } from '../../rules/evaluate-change';
 import { getFileChecks, hasChecks, hasPatterns, type Rule, type RuleProblem } from '../../rules/formats/model';
 import type { SkipCounts } from '../../rules/patterns/skip';
-import { findExampleWarnings, findWrongExamples } from '../../rules/rule-examples';
+import { findWrongExamples } from '../../rules/rule-examples';
 import { getLanguageName } from '../../rules/syntax/lexer';
 import { checkProject } from './check-project';
 import { type CheckedRules, groupFilesByRule, matchFilesToRules } from './match-rules';
@@ -102,6 +102,6 @@ export async function tryRules(
     trials,
     replayedCommitCount: history.commits.length,
     historyGaps: history.gaps,
-    problems: [...rules.set.rules.flatMap(findExampleWarnings), ...currentCheck.problems],
+    problems: currentCheck.problems,
   };
 }

@@ -101,9 +101,6 @@ the files in such folders, write "*legacy*/". Patterns use RE2 syntax, which has
 one with (?i) to ignore case. Put every pattern, glob and author in single quotes. For several checks of one kind, write
 a list. A pattern can have up to 1,000 characters.
 
-Give multilineForbid, alsoChange and onlyChangedBy a rule of their own. Teammates who still run ctx 0.3.0 skip those
-checks, and would get an error for the examples if the rule also had an older kind of check.
-
 ## Checks of a file's text
 
 ~~~yaml

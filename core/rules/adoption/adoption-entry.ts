@@ -1,6 +1,6 @@
 /**
- * The text of an adoption entry (docs/reference/protocol/entries.md#adoption): prose for older clients, which show the
- * entry as a convention, followed by the same data as JSON.
+ * The text of an adoption entry (docs/reference/protocol/entries.md#adoption): prose for a reader of the log,
+ * followed by the same data as JSON.
  *
  * An adoption entry is a project's report of which rules it has copied ("pinned") from one source, and its exceptions.
  */

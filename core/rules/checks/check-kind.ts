@@ -70,11 +70,7 @@ export interface CheckCompiler {
 export interface CheckKind {
   /** The name of the setting. */
   readonly name: string;
-  /**
-   * The kind to which this one adds settings. It needs a name of its own, because ctx 0.3.0 rejects a known check with
-   * an unknown field, but skips an unknown check. That version warns about a name that starts with "forbid" or
-   * "require".
-   */
+  /** The kind to which this one adds settings. A change from one to the other is compared like a change of settings. */
   readonly extends?: string;
   /** One sentence that explains the setting in the editor. */
   readonly summary: string;

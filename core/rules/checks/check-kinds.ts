@@ -29,9 +29,6 @@ export const CHECK_KINDS: readonly CheckKind[] = [
 export const findCheckKind = (key: string): CheckKind | undefined =>
   CHECK_KINDS.find(({ name }) => name.toLowerCase() === normalizeSettingKey(key));
 
-/** Whether a setting is one of the checks that ctx 0.3.0 skips. See {@link CheckKind.extends}. */
-export const isExtendedKind = (key: string): boolean => findCheckKind(key)?.extends !== undefined;
-
 const BASE_KINDS = new Map(CHECK_KINDS.map((kind) => [kind.name, kind.extends]));
 
 /** Returns the same name for the kinds that can replace each other, such as `requireChange` and `alsoChange`. */

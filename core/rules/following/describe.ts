@@ -10,7 +10,7 @@ export function describeRuleScope({ scope, globs }: Rule): string {
   return scope === 'always' ? 'Every change' : 'On demand (no globs)';
 }
 
-/** Returns a rule's text and settings for JSON output. `forbid` and `require` are older than `checks`. */
+/** Returns a rule's text and settings for JSON output. `forbid` and `require` repeat the patterns of `checks`. */
 export function toRuleDetailsJson({ title, body, scope, globs, checks, severity, examples }: Rule): object {
   const listPatterns = (name: string): string[] =>
     checks.filter(({ kind }) => kind === name).map(({ pattern }) => pattern);

@@ -10,30 +10,17 @@ import { splitFence } from '../../base/code-fence';
 import { findConflictMarkerLine, normalizeNewlines } from '../../base/decode';
 import { groupBy } from '../../base/group-by';
 import { tryParseJson } from '../../base/try-parse-json';
-import { formatFrontMatter, splitFrontMatter } from '../../model/context-files/front-matter';
 import { escapeInvisible, escapeLine } from '../../model/entry/untrusted-text';
+import { isSettingsBlock, applySettingsBlock } from '../../stored-forms/rule-settings-block';
 import { formatGlobs, measureBacktickRun, toCodeSpan } from '../base/inline-markdown';
 import { MAX_RULES, MAX_TOTAL_RULE_SIZE } from '../base/limits';
-import { isExtendedKind } from '../checks/check-kinds';
 import type { RuleSource } from './config';
-import {
-  formatRuleFile,
-  formatRuleSettings,
-  type RuleDefinition,
-  selectLegacyChecks,
-  toRuleDefinition,
-} from './format-rule';
+import { formatRuleFile, type RuleDefinition, toRuleDefinition } from './format-rule';
 import { FOLLOWED_RULES_DIR, type Rule, type RuleProblem } from './model';
 import { type ParsedRuleFile, parseRuleFile, type RuleLocation } from './rule-file';
 
 const FORMAT_VERSION = '1';
 const CHECKSUM_LENGTH = 16;
-/**
- * Names the block with all of a rule's settings. A rule gets one if ctx 0.2.0 can't read some of them. That version
- * sees only the `ctx-rule` block, which leaves those settings out, so it still lists the rule and never applies too
- * much of it.
- */
-const SETTINGS_BLOCK = 'rule-settings';
 
 export interface PinnedRule {
   readonly rule: Rule;
@@ -71,8 +58,9 @@ function toPinnedDefinition(rule: Rule): RuleDefinition {
   return { ...toRuleDefinition(rule), body };
 }
 
-/** Formats a rule for comparison. */
-export const formatPinnedRule = (rule: Rule): string => formatRuleFile(toPinnedDefinition(rule), rule).trimEnd();
+/** Formats a rule as it is pinned and compared. */
+export const formatPinnedRule = (rule: Rule): string =>
+  formatRuleFile(toPinnedDefinition(rule), rule.otherSettings).trimEnd();
 
 /**
  * Escapes conflict markers with a backslash. A rule may include conflict markers as an example, and those must not be
@@ -124,62 +112,32 @@ function getSectionTitle({ scope, globs }: Rule): string {
   return scope === 'always' ? 'Every change' : 'On demand';
 }
 
-/**
- * Formats all of a rule's settings. Checks that ctx 0.3.0 skips are kept as their author wrote them, because that
- * version compares them as plain data. It would otherwise see a change in every update, and pin the rule again without
- * its severity.
- */
-function formatSettingsBlock(rule: Rule, definition: RuleDefinition): string {
-  const standardText = formatRuleSettings(definition, rule).join('\n');
-  if (rule.writtenSettings === undefined) return standardText;
-  const checks = definition.checks.filter(({ kind }) => !isExtendedKind(kind));
-  const writtenText = formatRuleSettings({ ...definition, checks }, { otherSettings: rule.writtenSettings }).join('\n');
-  // Plain data can't express everything that a rule file accepts, such as a glob without its quotes.
-  const { rule: copy } = parseRuleFile(`${formatFrontMatter([writtenText])}# Title`, { file: 'rule.md', name: 'rule' });
-  const parsesToSameSettings = copy && formatRuleSettings(toRuleDefinition(copy), copy).join('\n') === standardText;
-  return parsesToSameSettings === true ? writtenText : standardText;
-}
+const toRuleBlock = ({ rule, entryId }: PinnedRule): Block => ({
+  info: entryId === undefined ? `ctx-rule ${rule.name}` : `ctx-rule ${rule.name} ${entryId}`,
+  text: escapeConflictMarkers(formatPinnedRule(rule)),
+});
 
-/** Returns a rule's `ctx-rule` block, followed by a {@link SETTINGS_BLOCK} if the rule needs one. */
-function toRuleBlocks({ rule, entryId }: PinnedRule): Block[] {
-  const definition = toPinnedDefinition(rule);
-  const legacyChecks = selectLegacyChecks(definition.checks);
-  const block = {
-    info: entryId === undefined ? `ctx-rule ${rule.name}` : `ctx-rule ${rule.name} ${entryId}`,
-    text: escapeConflictMarkers(formatRuleFile({ ...definition, checks: legacyChecks }).trimEnd()),
-  };
-  if (legacyChecks.length === definition.checks.length && rule.otherSettings.length === 0) return [block];
-  return [block, { info: `${SETTINGS_BLOCK} ${rule.name}`, text: formatSettingsBlock(rule, definition) }];
-}
-
-const isSettingsBlock = ({ info }: Block): boolean => info.startsWith(`${SETTINGS_BLOCK} `);
-
-/** ctx 0.2.0 doesn't see the settings blocks, so they have a checksum of their own. It is empty if there are none. */
-const computeSettingsChecksum = (blocks: readonly Block[], hash: HexHash): string =>
-  blocks.some(isSettingsBlock) ? computeChecksum([], blocks.filter(isSettingsBlock), hash) : '';
-
-/** @param settingsText the text of the rule's settings block, which replaces its front matter */
+/** @param settingsText the text of the rule's `rule-settings` block, if the file has one */
 function parsePinnedRule(text: string, settingsText: string | undefined, location: RuleLocation): ParsedRuleFile {
-  const parseWithoutWarnings = (ruleText: string): ParsedRuleFile => {
+  const parse = (ruleText: string): ParsedRuleFile => {
     const parsedRule = parseRuleFile(ruleText, location);
     // Drop warnings, because only the source's maintainers can fix them.
     return { ...parsedRule, problems: parsedRule.problems.filter(({ severity }) => severity === 'error') };
   };
-
-  if (settingsText === undefined) return parseWithoutWarnings(text);
-  const fullResult = parseWithoutWarnings(formatFrontMatter([settingsText]) + (splitFrontMatter(text)?.body ?? text));
+  if (settingsText === undefined) return parse(text);
+  const fullResult = parse(applySettingsBlock(text, settingsText));
   if (fullResult.rule !== undefined) return fullResult;
 
-  // The checksum is valid, so a newer version wrote these settings.
-  const legacyResult = parseWithoutWarnings(text);
-  const message = `Some checks of "${location.name}" are skipped, because they need a newer version of ctx. Upgrade ctx.`;
+  // A setting that was pinned unread may be invalid. The `ctx-rule` block alone never applies too much of the rule.
+  const partialResult = parse(text);
+  const message = `Some checks of "${location.name}" are skipped, because they can't be read. Run "ctx rules update".`;
   return {
-    rule: legacyResult.rule,
+    rule: partialResult.rule,
     problems: [
-      ...legacyResult.problems,
+      ...partialResult.problems,
       { file: location.file, line: location.line ?? 1, severity: 'warning', message },
     ],
-    compiledSize: fullResult.compiledSize + legacyResult.compiledSize,
+    compiledSize: fullResult.compiledSize + partialResult.compiledSize,
   };
 }
 
@@ -191,27 +149,24 @@ export function formatFollowedFile(sourceName: string, pinnedSource: PinnedSourc
       name: rule.name,
       section: getSectionTitle(rule),
       sortKey: `${SCOPE_ORDER[rule.scope]} ${getSectionTitle(rule)}\n${rule.name}`,
-      blocks: toRuleBlocks({ rule, entryId }),
+      block: toRuleBlock({ rule, entryId }),
     }))
     .sort((a, b) => (a.sortKey < b.sortKey ? -1 : 1));
 
-  const blocks = formattedRules.flatMap((formattedRule) => formattedRule.blocks);
-  const settingsChecksum = computeSettingsChecksum(blocks, hash);
+  const blocks = formattedRules.map(({ block }) => block);
   const headerLines = [
     `format: ${FORMAT_VERSION}`,
     `source: ${pinnedSource.settings}`,
     `version: ${pinnedSource.version}`,
     `reviewed: ${pinnedSource.reviewed}`,
   ];
-  if (settingsChecksum !== '') headerLines.push(`settings: ${settingsChecksum}`);
-  const ruleBlocks = blocks.filter((block) => !isSettingsBlock(block));
-  const checksumLine = `checksum: ${computeChecksum(headerLines, ruleBlocks, hash)}`;
+  const checksumLine = `checksum: ${computeChecksum(headerLines, blocks, hash)}`;
 
   const sections = [...groupBy(formattedRules, ({ section }) => section)].flatMap(([section, rules]) => [
     `## ${section}`,
     ...rules.flatMap((formattedRule) => [
       `### ${toCodeSpan(`${sourceName}/${formattedRule.name}`)}`,
-      ...formattedRule.blocks.map(formatBlock),
+      formatBlock(formattedRule.block),
     ]),
   ]);
   const parts = [
@@ -258,18 +213,18 @@ export function parseFollowedFile(sourceName: string, content: string, hash: Hex
     };
   }
   if (ruleBlocks.length > MAX_RULES) return createFailure(1, `The file has more than ${MAX_RULES} rules.`);
+  const settingsBlocks = allBlocks.filter(isSettingsBlock);
+  const settingsChecksum = settingsBlocks.length === 0 ? '' : computeChecksum([], settingsBlocks, hash);
   if (
     readHeaderField('checksum') !== computeChecksum(headerLines.slice(0, -1), ruleBlocks, hash) ||
-    readHeaderField('settings') !== computeSettingsChecksum(allBlocks, hash)
+    readHeaderField('settings') !== settingsChecksum
   ) {
     return createFailure(1, `This generated file was edited or is incomplete. ${repairAdvice}`);
   }
 
   const problems: RuleProblem[] = [];
   const rules: PinnedRule[] = [];
-  const settingsByRule = new Map(
-    allBlocks.filter(isSettingsBlock).map((block) => [block.info.split(' ')[1], block.text]),
-  );
+  const settingsByRule = new Map(settingsBlocks.map((block) => [block.info.split(' ')[1], block.text]));
   let totalSize = 0;
   for (const { info, text: ruleText, line } of ruleBlocks) {
     const [, name = '', entryId] = info.split(' ');
@@ -292,6 +247,12 @@ export function parseFollowedFile(sourceName: string, content: string, hash: Hex
     rules,
   };
   return { pinned: pinnedSource, problems };
+}
+
+/** Returns what `ctx rules update` would write for the same rules, or undefined if the file has a problem. */
+export function reformatFollowedFile(sourceName: string, content: string, hash: HexHash): string | undefined {
+  const { pinned, problems } = parseFollowedFile(sourceName, content, hash);
+  return pinned === undefined || problems.length > 0 ? undefined : formatFollowedFile(sourceName, pinned, hash);
 }
 
 /**

@@ -46,8 +46,6 @@ const isList = (value: SettingValue): value is readonly SettingValue[] => Array.
 const isMapping = (value: SettingValue): value is Readonly<Record<string, SettingValue>> =>
   typeof value !== 'string' && !isList(value);
 
-const hasMapping = (checks: readonly CheckDefinition[]): boolean => checks.some(({ value }) => isMapping(value));
-
 /** Formats a value on one line. */
 function formatValue(value: SettingValue): string {
   if (typeof value === 'string') return quoteYamlString(value);
@@ -66,40 +64,18 @@ function formatCheckLines(value: SettingValue): string[] {
   return Object.entries(value).map(([key, field]) => `${key}: ${formatValue(field)}`);
 }
 
-/**
- * Formats the checks of one kind. A mapping gets a line for each field, because ctx 0.2.0 rejects that form but would
- * mistake a mapping on one line for a pattern.
- */
+/** Formats the checks of one kind. Shared rules are compared as text, so another layout would make them look edited. */
 function formatChecks(kind: string, checks: readonly CheckDefinition[]): string[] {
   const linesPerCheck = checks.map(({ value }) => formatCheckLines(value));
   if (linesPerCheck.length > 1) return [`${kind}:`, ...linesPerCheck.flatMap(toListItem)];
 
   const [lines = []] = linesPerCheck;
-  if (hasMapping(checks)) return [`${kind}:`, ...indent(lines)];
+  if (checks.some(({ value }) => isMapping(value))) return [`${kind}:`, ...indent(lines)];
   return [`${kind}: ${lines.join()}`];
 }
 
-/**
- * The setting that hides checks from ctx 0.2.0, which rejects a rule if `forbid` or `require` has a mapping. Later
- * versions read its fields as if they were at the top level.
- */
-export const CHECKS_KEY = 'checks';
-
-/** Selects the checks that ctx 0.2.0 reads in a rule file that this version wrote. */
-export const selectLegacyChecks = (checks: readonly CheckDefinition[]): CheckDefinition[] =>
-  hasMapping(checks) ? [] : checks.filter(({ kind }) => kind === 'forbid' || kind === 'require');
-
-export interface RuleFormatOptions {
-  readonly otherSettings?: Rule['otherSettings'];
-  /** Whether to put the checks under {@link CHECKS_KEY} if ctx 0.2.0 would reject one of them. */
-  readonly hideMappings?: boolean;
-}
-
 /** Returns the lines of the front matter. */
-export function formatRuleSettings(
-  rule: RuleDefinition,
-  { otherSettings = [], hideMappings = false }: RuleFormatOptions = {},
-): string[] {
+export function formatRuleSettings(rule: RuleDefinition, otherSettings: Rule['otherSettings'] = []): string[] {
   const exampleLines = (['pass', 'fail'] as const)
     .filter((kind) => rule.examples[kind].length > 0)
     .map((kind) => `  ${kind}: ${formatValue(rule.examples[kind])}`);
@@ -110,16 +86,15 @@ export function formatRuleSettings(
   const lines: string[] = [];
   if (rule.scope === 'on-demand') lines.push('alwaysApply: false');
   if (rule.globs.length > 0) lines.push(`globs: ${formatValue(rule.globs)}`);
-  if (hideMappings && hasMapping(rule.checks)) lines.push(`${CHECKS_KEY}:`, ...indent(checkLines));
-  else lines.push(...checkLines);
+  lines.push(...checkLines);
   if (rule.severity === 'error') lines.push('severity: error');
   if (exampleLines.length > 0) lines.push('examples:', ...exampleLines);
   for (const { kind, value } of otherSettings) lines.push(`${kind}: ${formatValue(value)}`);
   return lines;
 }
 
-export function formatRuleFile(rule: RuleDefinition, options?: RuleFormatOptions): string {
-  const settingLines = formatRuleSettings(rule, options);
+export function formatRuleFile(rule: RuleDefinition, otherSettings: Rule['otherSettings'] = []): string {
+  const settingLines = formatRuleSettings(rule, otherSettings);
   const blocks: string[] = [];
   if (settingLines.length > 0) blocks.push(formatFrontMatter(settingLines).trimEnd());
   blocks.push(`# ${rule.title}`);

@@ -38,10 +38,6 @@ export interface Rule {
   readonly checks: readonly Check[];
   /** The settings that this version doesn't know. They are shared and pinned, so that a later version can use them. */
   readonly otherSettings: readonly CheckDefinition[];
-  /**
-   * Set if ctx 0.3.0 skips one of the checks: that version's `otherSettings`, which have the check as it was written.
-   */
-  readonly writtenSettings?: readonly CheckDefinition[] | undefined;
   readonly severity: RuleSeverity;
   readonly examples: RuleExamples & { readonly line: number };
   /** Where the rule is defined, relative to the project. */

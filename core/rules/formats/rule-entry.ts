@@ -19,7 +19,7 @@ export function formatRuleEntry(rule: Rule): string {
   const settingLines = [
     rule.name,
     `file: ${JSON.stringify(rule.file)}`,
-    ...formatRuleSettings(toRuleDefinition(rule), rule),
+    ...formatRuleSettings(toRuleDefinition(rule), rule.otherSettings),
   ];
   return text + RULE_SETTINGS_START + settingLines.join('\n') + SETTINGS_END;
 }

@@ -15,7 +15,7 @@ import {
 import { normalizeSettingKey } from '../base/misspellings';
 import type { CheckDefinition, SettingValue } from '../checks/check-base';
 import type { Check, CheckCompiler, CheckKind } from '../checks/check-kind';
-import { CHECK_KINDS, isExtendedKind } from '../checks/check-kinds';
+import { CHECK_KINDS } from '../checks/check-kinds';
 import { looksLikeField } from '../checks/misplaced-mapping';
 import {
   getSettingErrorLine,
@@ -49,7 +49,6 @@ import {
   GLOB_KEYS,
   hasPatternSetting,
   isKnownSetting,
-  listSettingsUnknownTo030,
   resolveAliases,
   RULE_KEYS,
   unwrapChecks,
@@ -132,10 +131,7 @@ function readOtherSetting(setting: RuleSetting): CheckDefinition {
   return { kind: setting.key, value: toValue(readSettingYaml(setting) ?? readSettingText(setting)) };
 }
 
-/**
- * Reads the unknown settings that have ASCII names. A follower that runs 0.3.0 would reject the rule if a setting's
- * name weren't ASCII.
- */
+/** Reads the unknown settings whose names are plain ASCII, because a name is written without quotes. */
 const readOtherSettings = (settings: readonly RuleSetting[]): CheckDefinition[] =>
   settings.filter(({ key }) => /^[\w-]+$/.test(key)).map(readOtherSetting);
 
@@ -352,9 +348,6 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
     matchesPath,
     checks,
     otherSettings: readOtherSettings(settings.filter((setting) => !isKnownSetting(setting))),
-    writtenSettings: checks.some(({ kind }) => isExtendedKind(kind))
-      ? readOtherSettings(listSettingsUnknownTo030(topLevelSettings, isCtxRule))
-      : undefined,
     severity,
     examples: { ...examples, line: firstLine + (findSettings('examples')[0]?.line ?? 1) - 1 },
     file,

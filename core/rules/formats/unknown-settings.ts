@@ -2,12 +2,14 @@
 
 import { blankFencedCode, findFencedCode } from '../../base/code-fence';
 import { findTypoOf, normalizeSettingKey } from '../base/misspellings';
-import { CHECK_KINDS, findCheckKind, isExtendedKind } from '../checks/check-kinds';
+import { CHECK_KINDS, findCheckKind } from '../checks/check-kinds';
 import { splitSettingFields } from '../checks/nested-settings';
 import { PATTERN_FIELDS } from '../checks/pattern-settings';
 import type { RuleSetting } from '../checks/rule-settings';
-import { CHECKS_KEY } from './format-rule';
 import type { RuleProblem } from './model';
+
+/** The setting that may group a rule's checks. Its fields are read as if they were at the top level. */
+const CHECKS_KEY = 'checks';
 
 export const GLOB_KEYS = ['globs', 'glob', 'applyTo', 'paths'];
 export const EXCLUDE_KEYS = ['exclude', 'excludes'];
@@ -30,7 +32,7 @@ const SYNONYMS: Readonly<Record<string, RegExp>> = {
 /** Ignoring one of these would make a check stricter than it was written. */
 const NARROWING_FIELDS = ['when', 'unless', 'skip'];
 
-/** The fields of each kind of check that extends an older kind, and the names that people guess for them. */
+/** The fields of each kind of check that extends another kind, and the names that people guess for them. */
 const EXTENDED_FIELDS: Readonly<Record<string, readonly string[]>> = {
   multilineForbid: ['lines', 'multiline'],
   alsoChange: ['on', 'addedLine', 'removedLine', 'exceptAuthors', ...NARROWING_FIELDS],
@@ -65,17 +67,6 @@ const findCanonicalKey = (table: Readonly<Record<string, RegExp>>, key: string):
 export function resolveAliases(settings: readonly RuleSetting[], isCtxRule: boolean): readonly RuleSetting[] {
   if (!isCtxRule && !settings.some(({ key }) => hasKey(CHECK_KEYS, key))) return settings;
   return settings.map((setting) => ({ ...setting, key: findCanonicalKey(ALIASES, setting.key) ?? setting.key }));
-}
-
-/** Lists the settings that ctx 0.3.0 passes on unread. It unwraps `checks` only if it knows a check inside. */
-export function listSettingsUnknownTo030(settings: readonly RuleSetting[], isCtxRule: boolean): RuleSetting[] {
-  const unwrappedSettings = settings.flatMap((setting) => {
-    const fields = unwrapChecks(setting);
-    return fields.some(({ key }) => findCheckKind(key) !== undefined && !isExtendedKind(key)) ? fields : [setting];
-  });
-  return resolveAliases(unwrappedSettings, isCtxRule).filter(
-    (setting) => !isKnownSetting(setting) || isExtendedKind(setting.key),
-  );
 }
 
 /** Finds a field that is next to its check instead of inside it, which leaves the check broader than it was written. */

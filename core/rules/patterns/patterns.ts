@@ -190,7 +190,7 @@ export function compilePattern(writtenSource: string, settingName: string, scope
   } catch (error) {
     throw error instanceof loadRe2().RE2JSException ? createPatternError(explainSyntaxError(error, source)) : error;
   }
-  // This catches patterns that match any text. It also catches `^.{0,72}$`, as ctx 0.3.0 does.
+  // This catches patterns that match any text. It also catches `^.{0,72}$`, for which the error has advice.
   if (regex.test('') && regex.test('x') && regex.test('\0'))
     throw createPatternError('it matches empty text, so it may match any text. To limit a length to 72, forbid .{73}');
 

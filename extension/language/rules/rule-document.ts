@@ -9,7 +9,7 @@ import { parseRulesConfig } from '../../../core/rules/formats/config';
 import { type Rule, type RuleProblem, RULES_CONFIG_FILE } from '../../../core/rules/formats/model';
 import { getRuleNameFromPath } from '../../../core/rules/formats/rule-file';
 import { parseRuleFolders } from '../../../core/rules/formats/rule-folder';
-import { checkRuleExamples } from '../../../core/rules/rule-examples';
+import { findWrongExamples } from '../../../core/rules/rule-examples';
 import { createRuleSet } from '../../../core/rules/rule-set';
 import { isSkippedRuleFolderEntry, listRuleFolderPaths, type WatchedProject } from './watched-projects';
 
@@ -49,7 +49,7 @@ export function parseRuleDocument(
   const rule = parsed.rules.find((candidate) => candidate.file === file);
   const problems = parsed.problems.filter((problem) => problem.file === file);
   if (rule === undefined) return { rule, problems };
-  return { rule, problems: [...problems, ...checkRuleExamples(rule)] };
+  return { rule, problems: [...problems, ...findWrongExamples(rule)] };
 }
 
 export const matchesSavedConfig = (document: TextDocument, { configText = '' }: WatchedProject): boolean =>

@@ -213,17 +213,6 @@ describe('trying rules', () => {
     assert.match(await run(imports, 'check'), /\n {4}import \{\n {4}\^{8}\n {6}fine,\n {6}old\n1 warning/);
   });
 
-  it("doesn't count the warning about ctx 0.3.0 as a wrong example", async () => {
-    const mixed = createRuleProject({
-      '.context/rules/a.md': rule('forbid: { pattern: x, fix: y }\nmultilineForbid: zz\nexamples: { fail: [zz] }'),
-      'a.ts': 'x\n',
-    });
-    const { stdout, stderr } = await mixed.ctx(['rules', '--try']);
-    assert.match(stdout, /examples pass/);
-    assert.match(stderr, /warning .*0\.3\.0/);
-    assert.match(await run(mixed, 'check', '--fix'), /^Fixed 1 violation/);
-  });
-
   it('tells a correct ban on a path from a mistyped glob', async () => {
     const bans = createRuleProject({
       '.context/rules/right.md': rule('globs: .env\nforbidChange: add\nexamples: { fail: [add api/.env] }'),

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { AGENTS } from '../../../../core/client/agent-files/agent-configs';
 import { checkText, createIncrementalCheck } from '../../../../core/rules/check';
-import { checkRuleExamples } from '../../../../core/rules/rule-examples';
+import { findWrongExamples } from '../../../../core/rules/rule-examples';
 import { getRulesForPath } from '../../../../core/rules/rule-set';
 import { assertFast, makeRule, makeRuleSet } from '../../../support/rules';
 
@@ -143,7 +143,7 @@ describe('checking a text', () => {
   it('tests examples', () => {
     const rule = makeRule('x', 'forbid: bad\nexamples: { pass: [good, bad], fail: [bad, fine] }');
     assert.deepEqual(
-      checkRuleExamples(rule).map(({ line, message }) => [line, /"(\w+)"/.exec(message)?.[1]]),
+      findWrongExamples(rule).map(({ line, message }) => [line, /"(\w+)"/.exec(message)?.[1]]),
       [
         [3, 'bad'],
         [3, 'fine'],
@@ -160,7 +160,7 @@ describe('checking a text', () => {
     ] as const;
     for (const [settings, good, bad] of cases) {
       const countProblems = (pass: string, fail: string): number =>
-        checkRuleExamples(makeRule('x', `${settings}\nexamples: { pass: "${pass}", fail: "${fail}" }`)).length;
+        findWrongExamples(makeRule('x', `${settings}\nexamples: { pass: "${pass}", fail: "${fail}" }`)).length;
       assert.deepEqual([countProblems(good, bad), countProblems(bad, good)], [0, 2], settings);
     }
   });

@@ -95,7 +95,7 @@ const rules = (maxLength: number): fc.Arbitrary<Rule[]> =>
           severity: 'error',
           examples: { pass, fail: [] },
         },
-        { otherSettings: other.map((value) => ({ kind: 'future', value: { list: [value] } })) },
+        other.map((value) => ({ kind: 'future', value: { list: [value] } })),
       );
       const location = { file: '.context/followed/platform.md', name: `größe_${index}`, source: 'platform' };
       return parseRuleFile(source, location).rule ?? [];
@@ -109,7 +109,7 @@ const pin = (list: readonly Rule[]) => ({
 });
 const summarize = (rule: Rule): unknown => [
   rule.name,
-  formatRuleSettings(toRuleDefinition(rule), rule),
+  formatRuleSettings(toRuleDefinition(rule), rule.otherSettings),
   formatPinnedRule(rule),
 ];
 const summarizeAll = (list: readonly { rule: Rule }[] = []): string[] =>

@@ -49,7 +49,7 @@ describe('front matter values', () => {
       assert.deepEqual([rule?.globs, problems], [['*.js'], []]);
       assert.equal(parseRule(`${name}: a`).rule?.title, 'Retry only once.');
       // Released versions reject a rule with such a name, so followers must not get it.
-      assert.ok(rule && !formatRuleFile(toRuleDefinition(rule), rule).includes(name));
+      assert.ok(rule && !formatRuleFile(toRuleDefinition(rule), rule.otherSettings).includes(name));
     });
 
   for (const globs of ['*.ts *.tsx', '*.ts; *.tsx', '"*.ts *.tsx"', '*.ts|*.tsx', '["*.ts *.tsx"]', '*.ts,*.tsx'])

@@ -10,7 +10,7 @@ import type { Rule } from '../../../../../core/rules/formats/model';
 import { parseRuleFile } from '../../../../../core/rules/formats/rule-file';
 import { formatCheckSummary } from '../../../../../core/rules/formats/rule-summary';
 import { compilePattern } from '../../../../../core/rules/patterns/patterns';
-import { checkRuleExamples } from '../../../../../core/rules/rule-examples';
+import { findWrongExamples } from '../../../../../core/rules/rule-examples';
 
 const hash = (text: string): string => createHash('sha256').update(text).digest('hex');
 const LOCATION = { file: '.context/rules/a.md', name: 'a' };
@@ -136,7 +136,7 @@ describe('conditions in rules about changes', () => {
   for (const [setting, pass, fail] of cases) {
     it(setting, () => {
       const rule = parseRule(`checks:\n  ${setting}\nexamples: ${JSON.stringify({ pass, fail })}`);
-      assert.deepEqual(checkRuleExamples(rule), []);
+      assert.deepEqual(findWrongExamples(rule), []);
     });
   }
 
@@ -176,7 +176,7 @@ describe('conditions in rules about changes', () => {
       const rule = parseRule(settings);
       const source = { settings: '{}', version: '1', reviewed: true, rules: [{ rule, entryId: undefined }] };
       const { pinned } = parseFollowedFile('s', formatFollowedFile('s', source, hash), hash);
-      const copy = parseRuleFile(formatRuleFile(toRuleDefinition(rule), { ...rule, hideMappings: true }), LOCATION);
+      const copy = parseRuleFile(formatRuleFile(toRuleDefinition(rule), rule.otherSettings), LOCATION);
       for (const version of [rule, pinned?.rules[0]?.rule, copy.rule])
         assert.equal(version?.checks.map(formatCheckSummary).at(-1), summary);
     });
@@ -205,10 +205,4 @@ describe('conditions in rules about changes', () => {
       assert.match(problems.map((problem) => `${problem.severity} ${problem.message}`).join('\n'), message);
     });
   }
-
-  it('warns about an example that ctx 0.3.0 would fail on', () => {
-    const [problem] = checkRuleExamples(parseRule('forbid: a\nmultilineForbid: b\nexamples: { fail: [b] }'));
-    assert.match(`${problem?.severity} ${problem?.message}`, /^warning ctx 0\.3\.0 skips multilineForbid/);
-    assert.deepEqual(checkRuleExamples(parseRule('forbid: a\nmultilineForbid: b\nexamples: { fail: [a] }')), []);
-  });
 });

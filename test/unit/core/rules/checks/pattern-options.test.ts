@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { type CheckedText, checkText, createIncrementalCheck } from '../../../../../core/rules/check';
-import { checkRuleExamples } from '../../../../../core/rules/rule-examples';
+import { findWrongExamples } from '../../../../../core/rules/rule-examples';
 import { assertFast, makeRule, makeRuleSet } from '../../../../support/rules';
 
 function check(settings: string, path: string, text: string, history: Partial<CheckedText> = {}) {
@@ -94,7 +94,7 @@ describe('skip', () => {
 
   it("checks examples in the languages of the rule's globs", () => {
     const countProblems = (globs: string, pass: string): number =>
-      checkRuleExamples(
+      findWrongExamples(
         makeRule('x', `globs: ${globs}\n${skipping('comments, tests')}\nexamples: { pass: '${pass}', fail: bad }`),
       ).length;
     assert.equal(countProblems('tests/*.py', '# bad'), 0);

@@ -247,7 +247,7 @@ describe('settings that ctx could misread', () => {
         problems.some(({ severity }) => severity === 'error'),
       );
       if (rule === undefined) return;
-      const again = parse(formatRuleFile(toRuleDefinition(rule), { otherSettings: rule.otherSettings })).rule;
+      const again = parse(formatRuleFile(toRuleDefinition(rule), rule.otherSettings)).rule;
       const summarize = (read = rule): unknown => [read.globs, toRuleDefinition(read).checks, read.otherSettings];
       assert.ok(again);
       assert.deepEqual(summarize(again), summarize());
