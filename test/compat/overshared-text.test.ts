@@ -55,7 +55,7 @@ story('recorded entries with the text below them (needs a POSIX shell)', () => {
     }
     await assertNothingIsSent();
     for (const command of ['status', 'sync'])
-      assert.match(await output(ada, command), new RegExp(`commented-out.*move.*ctx retract ${utcId}`));
+      assert.match(await output(ada, command), new RegExp(`commented-out.*ctx retract ${utcId}.*move`));
   });
 
   it("let a teammate's edit leave the footer out, and the author's file is then behind", async () => {
@@ -75,7 +75,7 @@ story('recorded entries with the text below them (needs a POSIX shell)', () => {
     await runEdit('cheap', 'fast');
     assert.match(web.read('DECISIONS.md'), /\*\*Decision\*\*: Use Stripe/);
     await runEdit('# Use Stripe', '# Use Adyen');
-    assert.match(web.read('DECISIONS.md'), /Use Adyen\n\n.*\n\nIt is fast\.\n\n\*\*Status\*\*: Accepted\n\n---/);
+    assert.match(web.read('DECISIONS.md'), /Use Adyen\n\n.*\n\nIt is fast\.\n\n\*\*Status\*\*: Accepted\n$/);
   });
 
   it('are imported again only if they were read incorrectly', async () => {

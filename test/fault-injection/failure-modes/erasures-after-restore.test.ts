@@ -450,6 +450,19 @@ function defineTests(deployment: Deployment): void {
     assert.doesNotMatch(await sync(ada), /Another user/);
   });
 
+  test('say so if the hub rejects their retraction, and try again', false, async () => {
+    await share(ada);
+    await backUp();
+    await ada.print('retract', 'door');
+    await restore('nothing');
+    await operate(hub.first, 'role', 'ada', 'reader');
+
+    for (let count = 0; count < 2; count++) assert.match(await sync(ada), /retraction of entry door.*try again/);
+    await operate(hub.first, 'role', 'ada', 'writer');
+    await sync(ada);
+    assert.ok(!(await readServed()).includes(LEAK));
+  });
+
   test('tell each user once which of their notes are lost', true, async () => {
     await share(ada);
     await reader.print('reply', '1', 'It stays');

@@ -1104,8 +1104,8 @@ export const mutants = [
   },
   {
     name: 'does not list the entries that copied a retracted title',
-    tests: ['test/integration/cli/writing/entry-references.test.ts'],
-    grep: 'released version',
+    tests: ['test/compat/retractions.test.ts'],
+    grep: 'until they are cleaned',
     edits: [['LogSummary.readNewLines', 'this.indexCopies(line);', '']],
   },
   {
@@ -1164,8 +1164,8 @@ export const mutants = [
   },
   {
     name: 'cache: an abandoned database keeps retracted text',
-    tests: ['test/security/retracted-copies.test.ts'],
-    grep: 'previous release',
+    tests: ['test/compat/caches.test.ts'],
+    grep: 'another subscription',
     edits: [['pruneCaches', '!usedFileNames.has(name)', 'false']],
   },
   {
@@ -1194,7 +1194,7 @@ export const mutants = [
   },
   {
     name: 'cache: a late upgrade restores retracted text',
-    tests: ['test/security/retracted-copies.test.ts'],
+    tests: ['test/compat/caches.test.ts'],
     grep: 'upgrades later',
     edits: [['addUnlessRetracted', '!retractedKeys.has(entryKey(entry))', 'true']],
   },

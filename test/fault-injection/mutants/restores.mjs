@@ -28,8 +28,8 @@ const MUTANTS = [
   },
   {
     name: 'withheld versions: a hide that 0.12.0 took for a retraction is repeated as one',
-    tests: RESTORES,
-    grep: 'single hub.*that 0.12.0 has recorded',
+    tests: ['test/compat/retractions.test.ts'],
+    grep: 'repeated after a restore',
     edits: [['getErasure', 'retracted === true && ', '']],
   },
   {

@@ -24,13 +24,10 @@ function folderOf(programs: Readonly<Record<string, string>>): string {
   return dir;
 }
 
-/** Creates a `ctx` that has no stop hook, and answers every other hook in Claude Code's format. */
-function createOutdatedProgram(): string {
-  const file = path.join(tempDir('ctx-outdated'), 'ctx');
-  const response = JSON.stringify({
-    hookSpecificOutput: { hookEventName: 'SessionStart', additionalContext: 'Hello' },
-  });
-  const script = `#!/bin/sh\ncase "$*" in *--stop*) exit 64 ;; *--hook*) echo '${response}' ;; *) exec node '${CTX}' "$@" ;; esac\n`;
+/** Creates a `ctx` that runs a shell command instead if its arguments contain `option`. */
+function createProgram(option: string, command: string): string {
+  const file = path.join(tempDir('ctx-program'), 'ctx');
+  const script = `#!/bin/sh\ncase "$*" in *${option}*) ${command} ;; *) exec node '${CTX}' "$@" ;; esac\n`;
   fs.writeFileSync(file, script, { mode: 0o755 });
   return file;
 }
@@ -156,7 +153,8 @@ describe('the configuration written by ctx agent --install (needs a POSIX shell)
 
   it('is reported by doctor if the agent would not use it', async () => {
     const own = await newProject('web');
-    const outdated = createOutdatedProgram();
+    const onlyForClaude = createProgram('--hook', `echo '{ "hookSpecificOutput": {} }'`);
+    const withoutStopHook = createProgram('--stop', 'exit 64');
     const as = async (program: string, onPath: string, args: readonly string[], cwd = own.dir): Promise<string> => {
       const env = { ...own.env, PATH: folderOf({ ctx: onPath, node: process.execPath }) };
       return succeeded(await start(args, { cwd, env, program }).finished).stdout;
@@ -167,13 +165,13 @@ describe('the configuration written by ctx agent --install (needs a POSIX shell)
       fs.cpSync(recording.path(`users/ada/new/${name}`), path.join(own.dir, name), { recursive: true });
     assert.match(await doctor(), /^WARN {2}agents .*hooks are missing or out of date/m);
     succeeded(await own.ctx(['agent', 'install']));
-    assert.match(await doctor(outdated), /^WARN {2}agents +GitHub Copilot: the agent would ignore the response/m);
+    assert.match(await doctor(onlyForClaude), /^WARN {2}agents +GitHub Copilot: the agent would ignore the response/m);
     assert.match(await as(CTX, CTX, ['doctor'], own.file('')), /In a subfolder, Claude Code won't run the hooks/);
     writeFiles(own, { '.claude/settings.local.json': '{ "disabledMcpjsonServers": ["ctx"] }' });
     assert.match(await doctor(), /^WARN {2}agents +Claude Code: the ctx server is turned off/m);
     succeeded(await own.ctx(['agent', 'uninstall']));
     succeeded(await own.ctx(['agent', 'install', '--client', 'antigravity']));
-    assert.match(await doctor(outdated), /^WARN {2}agents +agents run an older ctx/m);
+    assert.match(await doctor(withoutStopHook), /^WARN {2}agents +agents run an older ctx/m);
   });
 
   it("is completed for VS Code's chat on doctor's advice, and removed with the files that Copilot shares", async () => {

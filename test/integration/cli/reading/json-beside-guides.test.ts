@@ -37,7 +37,7 @@ const SEARCHES = [
   'search queue --all-words',
   'search queue --hub',
 ];
-const RANKING_FIELDS = ['guides', 'order', 'score', 'corrections', 'weak', 'missing_words'];
+const RANKING_FIELDS = ['order', 'score', 'corrections', 'weak', 'missing_words'];
 
 /** Keeps the fields that the result without guides has. */
 function keepKnown(value: unknown, known: unknown): unknown {
@@ -54,6 +54,7 @@ async function run(folder: Folder, command: string): Promise<unknown> {
   const normalize = (name: string, value: unknown): unknown => {
     // These have the version, the free disk space and the time of the last sync.
     if ((command === 'doctor' && name === 'message') || name.includes('synced')) return undefined;
+    if (name === 'guides') return undefined;
     if (!command.startsWith('search')) return value;
     if (RANKING_FIELDS.includes(name)) return undefined;
     return Array.isArray(value) ? (value as object[]).toSorted((a, b) => toKey(a).localeCompare(toKey(b))) : value;
