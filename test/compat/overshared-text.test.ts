@@ -1,7 +1,7 @@
 /** Entries that version 0.4.0 wrote, imported or shared, when it still sent all text up to the next heading. */
 
 import assert from 'node:assert/strict';
-import { clone, edit } from '../support/git';
+import { edit, git } from '../support/git';
 import type { HubProcess } from '../support/hub-process';
 import { type Finished, removeTempDirs } from '../support/processes';
 import { type CliProject, connect, logOf, succeeded } from '../support/projects';
@@ -25,7 +25,8 @@ story('recorded entries with the text below them (needs a POSIX shell)', () => {
     utcId = recording.values.utcId;
     hub = await recording.startHub();
     ada = recording.openProject('ada', 'billing');
-    bob = clone(ada);
+    bob = recording.openProject('bob', 'billing');
+    git(ada, 'clone', '-q', ada.dir, bob.dir);
     await connect(bob, hub, ['--client', 'bob@desk']);
   }
   const listStates = async (project: CliProject): Promise<string[]> => {

@@ -108,10 +108,12 @@ export class Recording<Values = unknown> {
     return openFolder(path.join(home, name), userEnv(home, { ...this.clockEnv, CTX_WAIT_SECONDS: '20' }));
   }
 
-  /** Like {@link openFolder}, for the helpers that take a project. Its commands see the real time. */
+  /** Like {@link openFolder}, for the helpers that take a project. */
   openProject(user: string, name: string): CliProject {
     const home = this.path(`users/${user}`);
-    return projectAt(path.join(home, name), home);
+    const project = projectAt(path.join(home, name), home);
+    Object.assign(project.env, this.openFolder(user, name).env);
+    return project;
   }
 
   /** Joins the running hub as a new user, and returns a folder that isn't a project. */
