@@ -3,7 +3,7 @@
  * image is withheld only for as long as a page that showed it is.
  *
  * An image is identified by its "blob", which is Git's ID for a file's content. The hub stores hashes of the page and
- * the blob among those of the erased lines, because every node, backup and earlier version keeps these.
+ * the blob among those of the erased lines, because every node and backup keeps these.
  */
 
 import type { GuideHold } from '../state/guide-holds';
