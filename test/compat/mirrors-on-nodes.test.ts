@@ -67,13 +67,14 @@ for (const engine of ENGINES) {
 
     it('are taken over from a node that is down, which then stays out', async () => {
       await first.kill();
-      recording.openUpstream('shop').merge(toPage('e'));
+      // The recorded consent covers only the pages that the first pass has listed, also on the next runner.
+      recording.openUpstream('shop').merge({ ...toPage('e'), 'docs/a.md': undefined });
       await nodes.skipSilence();
       await third.run('hide', 'shop/docs/c.md');
       await third.run('redact', 'web/docs/c.md');
-      await nodes.waitForGuides('shop/a shop/d shop/e shop/key web/a web/d');
+      await nodes.waitForGuides('shop/d shop/key web/a web/d');
       await first.restart();
-      await nodes.waitForGuides('shop/a shop/d shop/e shop/key web/a web/d');
+      await nodes.waitForGuides('shop/d shop/key web/a web/d');
       assert.equal((await first.run('mirror')).match(/Runs on node/g)?.length, 2);
     });
 
