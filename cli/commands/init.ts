@@ -1,13 +1,18 @@
-/** `ctx init`: creates `.context/` and its four entry files. Existing files are never changed. */
+/** `ctx init`: creates `.context/` and its entry files. Existing files are never changed. */
 
 import fs from 'node:fs';
 import path from 'node:path';
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { shellQuote } from '../../core/base/shell-quote';
 import { createContextFiles } from '../../core/client/project/context-file';
-import { enableOneFilePerEntry, suggestOneFilePerEntry } from '../../core/client/project/entry-files';
+import {
+  enableOneFilePerEntry,
+  hasMainFiles,
+  suggestOneFilePerEntry,
+  usesOneFilePerEntry,
+} from '../../core/client/project/entry-files';
 import { createHubDir } from '../../core/client/project/hub-directory';
 import { installMergeDriver } from '../../core/client/project/merge-driver-setup';
 import {
@@ -41,6 +46,7 @@ interface InitFlags extends InputFlags {
   readonly share?: boolean;
   readonly project?: string;
   readonly oneFilePerEntry?: boolean;
+  readonly oneFilePerType?: boolean;
 }
 
 const MAX_SHOWN_ENTRIES = 5;
@@ -102,7 +108,8 @@ async function createFiles(paths: ProjectPaths, flags: InitFlags, hasMirror: boo
 
   // A mirrored project gets no empty entry files. Every clone runs this command, and those files would make `git pull`
   // fail once a teammate commits theirs.
-  const createdFiles = hasMirror ? [] : [...(await createContextFiles(paths))];
+  const oneFilePerType = flags.oneFilePerType === true;
+  const createdFiles = hasMirror && !oneFilePerType ? [] : [...(await createContextFiles(paths, { oneFilePerType }))];
   if (flags.oneFilePerEntry === true) createdFiles.push(...(await enableOneFilePerEntry(paths)));
   return createdFiles;
 }
@@ -122,8 +129,15 @@ function printSubprojectNotice(paths: ProjectPaths, io: ProgramIo): void {
   );
 }
 
+async function describeLayout(paths: ProjectPaths, flags: InitFlags): Promise<string | undefined> {
+  if (flags.oneFilePerEntry === true) return ONE_FILE_NOTE;
+  // A mirrored project has no files yet, and gets its layout with its first entry.
+  const needsNoAdvice = flags.oneFilePerType === true || !hasMainFiles(paths);
+  return needsNoAdvice ? undefined : suggestOneFilePerEntry(paths);
+}
+
 async function printAdvice(paths: ProjectPaths, flags: InitFlags, io: ProgramIo): Promise<void> {
-  const advice = flags.oneFilePerEntry === true ? ONE_FILE_NOTE : await suggestOneFilePerEntry(paths);
+  const advice = await describeLayout(paths, flags);
   if (flags.json !== true && advice !== undefined) io.stderr(`${advice}\n`);
   await warnIfIgnored(paths, Object.values(paths.files), io);
   await warnAboutThemes(paths, io);
@@ -137,6 +151,11 @@ async function runInit(folder: string | undefined, flags: InitFlags, { io, exit,
   const project = flags.project === undefined ? undefined : requireProjectName(flags.project);
 
   const paths = choosePaths(folder, io);
+  if (flags.oneFilePerType === true && usesOneFilePerEntry(paths))
+    throw new HubError(
+      'config',
+      'This project already has one file per entry. To switch, delete .context/entries/README.md first.',
+    );
   const isNewSubproject = !fs.existsSync(paths.root) && findProject(io.cwd, userHome(io.env)) !== undefined;
 
   // The exit code is undefined if there was no attempt to connect.
@@ -168,7 +187,15 @@ export function addTo(program: Command, context: CommandContext): void {
       '--project <name>',
       "With --share, the project's name (default: from .context/project.yml, or the folder's name)",
     )
-    .option('--one-file-per-entry', "Write each new entry to its own file, so that pull requests don't conflict")
+    .option(
+      '--one-file-per-entry',
+      "Write each new entry to its own file, so that pull requests don't conflict (default for a new project with a Git remote)",
+    )
+    .addOption(
+      new Option('--one-file-per-type', 'Keep the entries of each type in one file, such as DECISIONS.md').conflicts(
+        'oneFilePerEntry',
+      ),
+    )
     .option('--json', 'Print the result as JSON')
     .option('--no-input', 'Never prompt')
     .action((folder: string | undefined, flags: InitFlags) => runInit(folder, flags, context));

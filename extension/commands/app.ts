@@ -3,7 +3,6 @@
 import fs from 'node:fs';
 import * as vscode from 'vscode';
 import { createContextFiles } from '../../core/client/project/context-file';
-import { startWithOneFilePerEntry } from '../../core/client/project/entry-files';
 import type { FileEntries } from '../code/file-entries';
 import { showInfo } from '../common/vscode-helpers';
 import type { FeedController } from '../feed/feed-controller';
@@ -86,7 +85,6 @@ export async function ensureContextFolder(project: Project): Promise<void> {
 }
 
 export async function createEntryFiles(project: Project): Promise<void> {
-  await startWithOneFilePerEntry(project.paths);
   await createContextFiles(project.paths);
   void showIgnoredWarning(project.paths, Object.values(project.paths.files).filter(fs.existsSync));
   await project.refresh();

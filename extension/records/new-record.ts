@@ -4,6 +4,7 @@ import fs from 'node:fs';
 import * as vscode from 'vscode';
 import { type AddedItem, type Change, requireAddedEntry } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
+import { usesOneFilePerEntry } from '../../core/client/project/entry-files';
 import { holdsFields, outlineRecord } from '../../core/documents/records/writing/outline';
 import { PROJECT_FILE } from '../../core/machine/git/project-settings';
 import { escapeLine } from '../../core/model/entry/untrusted-text';
@@ -31,7 +32,9 @@ const CONTEXT_PLACE: Place = {};
  * clone of a mirrored project creates it only for the connection.
  */
 const usesContext = async (checkout: Checkout): Promise<boolean> =>
-  fs.existsSync(checkout.paths.files.decision) || (await checkout.listEntries()).length > 0;
+  fs.existsSync(checkout.paths.files.decision) ||
+  usesOneFilePerEntry(checkout.paths) ||
+  (await checkout.listEntries()).length > 0;
 
 /**
  * Chooses between `.context` and the project's ADR folders, and asks the user if necessary.

@@ -3,7 +3,6 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { type NewEntry, requireAddedEntry } from '../../core/client/operations/change';
-import { startWithOneFilePerEntry } from '../../core/client/project/entry-files';
 import { describeConflict } from '../../core/client/project/local-entries';
 import { COLOR_CODES_NOTICE, losesColorCodes } from '../../core/model/context-files/entry-input';
 import type { ContextEntry } from '../../core/model/context-files/model';
@@ -44,8 +43,6 @@ export async function addLocally(project: Project, entry: NewEntry): Promise<str
   if (entry.replaces === undefined) await saveTypeFile(project, entry.type);
   // A replacement changes its predecessor, which may be in another file.
   else await saveEntryFiles(project);
-  // A connected project has no entry files if it is mirrored, or if they were created on another branch.
-  await startWithOneFilePerEntry(project.paths);
   const checkout = await openEditorCheckout(project.paths);
   const result = await checkout.change({ kind: 'add', entry, formatLabel: (field) => field });
   const { id, file, notes = [] } = requireAddedEntry(result);

@@ -80,7 +80,7 @@ describe(`drafts on Gitea${FORGE_HINT}`, function () {
       before(async () => {
         author = await ForgeRepository.create(gitea, name);
         await ctx(author, 'join', await invite(`ada-${name}`));
-        await ctx(author, 'init', '--share');
+        await ctx(author, 'init', '--share', '--one-file-per-type');
         await ctx(author, 'add', 'decision', 'Ship by road', '-m', 'Use trucks.', '--id', 'road', '--share');
         if (hasJob) {
           await ctx(author, 'ci', 'setup', '--from', `acme/ctx-hub@${RELEASE_TAG}`, '--host', 'gitea', '--connect');

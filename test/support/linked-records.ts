@@ -36,7 +36,7 @@ export async function shareLinkedRecords(project: CliProject, hub: HubProcess): 
   if (process.platform !== 'win32') fs.symlinkSync('../../key.txt', path.join(project.dir, 'src/key.txt'));
   git(project, 'init', '-q');
   git(project, 'remote', 'add', 'origin', 'https://ada:secret@github.com/example-org/orders.git');
-  succeeded(await project.ctx(['init']));
+  succeeded(await project.ctx(['init', '--one-file-per-type']));
   await connect(project, hub);
   for (const file of ['0001-queue', '0002-retry'])
     succeeded(await project.ctx(['import', `docs/adr/${file}.md`, '--share']));

@@ -39,7 +39,7 @@ export class MirroredRepository {
     // the README, where a search could find it.
     fs.writeFileSync(path.join(maintainer.cwd, '.remote'), remote);
     fs.writeFileSync(path.join(maintainer.cwd, 'README.md'), `${name}.git`);
-    await maintainer.print('init');
+    await maintainer.print('init', '--one-file-per-type');
     await maintainer.print('add', 'decision', 'Road', '-m', 'Use trucks.', '--id', 'road');
     repository.push();
     return repository;

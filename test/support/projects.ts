@@ -55,7 +55,7 @@ export function succeeded(finished: Finished): Finished {
   throw new Error(`exit code ${String(finished.code)}\n--- stdout\n${finished.stdout}\n--- stderr\n${finished.stderr}`);
 }
 
-/** Creates a project as `ctx init` does. */
+/** Creates a project as `ctx init --one-file-per-type` does. */
 export async function newProject(name: string): Promise<CliProject> {
   const dir = path.join(tempDir('ctx-project'), name);
   fs.mkdirSync(dir);

@@ -103,12 +103,12 @@ export async function planAddition(
  * @returns the plan, with the text and the file for a preview
  * @throws HubError `invalid` if it would break the file
  */
-export function planCopy(
+export async function planCopy(
   { paths }: LoadedProject,
   { entry }: Change<'copy'>,
-): Plan & Readonly<Record<'text' | 'file', string>> {
+): Promise<Plan & Readonly<Record<'text' | 'file', string>>> {
   const input = copyEntryToInput(entry, { id: uuid(), date: formatLocalDate(new Date()) });
   const { id, type, title } = input;
-  const file = getLayout(paths, type).getNewFile(input);
+  const file = (await getLayout(paths, type)).getNewFile(input);
   return { steps: [{ id, type, title, edit: { kind: 'add', input } }], text: renderInput(input), file };
 }

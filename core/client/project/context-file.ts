@@ -29,7 +29,14 @@ import { hasHeadingEntries } from '../../model/context-files/parse';
 import { getFileTemplate } from '../../model/context-files/render';
 import { ENTRY_TYPES, type EntryType } from '../../model/entry/entry';
 import { toLegacyInput } from '../../stored-forms/legacy-input';
-import { getNewEntryFile, hasMainFiles, listEntryFiles, usesOneFilePerEntry } from './entry-files';
+import {
+  enableOneFilePerEntry,
+  getNewEntryFile,
+  hasMainFiles,
+  listEntryFiles,
+  startsWithOneFilePerEntry,
+  usesOneFilePerEntry,
+} from './entry-files';
 import { createHubDir } from './hub-directory';
 import { installMergeDriver } from './merge-driver-setup';
 import type { ProjectPaths } from './project-directory';
@@ -220,8 +227,12 @@ async function applyUpdate<T>(
 }
 
 /** Returns where this project writes new entries of a type. */
-export function getLayout(paths: ProjectPaths, type: EntryType): Pick<AddInputsOptions, 'getNewFile' | 'template'> {
-  return usesOneFilePerEntry(paths)
+export async function getLayout(
+  paths: ProjectPaths,
+  type: EntryType,
+): Promise<Pick<AddInputsOptions, 'getNewFile' | 'template'>> {
+  const isPerEntry = usesOneFilePerEntry(paths) || (await startsWithOneFilePerEntry(paths));
+  return isPerEntry
     ? { getNewFile: (input) => getNewEntryFile(paths, input), template: '' }
     : { getNewFile: () => paths.files[type], template: getFileTemplate(type) };
 }
@@ -244,7 +255,11 @@ export async function addEntries(
   options: AddEntriesOptions = {},
 ): Promise<readonly AddOutcome[]> {
   const { matchContent = false, mayReplace } = options;
-  const layout = getLayout(paths, type);
+  // A project has no layout yet if it is mirrored, or if connecting or following rules has created it.
+  const isFirstEntry = options.dryRun !== true && inputs.length > 0 && (await startsWithOneFilePerEntry(paths));
+  if (isFirstEntry) await createContextFiles(paths);
+
+  const layout = await getLayout(paths, type);
   const addOutcomes = await updateContextFiles(paths, type, options, (files) => {
     const addOptions = { type, matchContent, mayReplace, toOtherForm: toLegacyInput, ...layout };
     const { changes, outcomes } = addInputs(files, inputs, addOptions);
@@ -318,12 +333,20 @@ async function createIfMissing(file: string, text: string): Promise<boolean> {
 
 /**
  * Creates `.context` and its missing files. A project that has only ever had one file per entry gets no empty ones.
+ * @param oneFilePerType creates the main files, even for a new project that would get one file per entry
  * @returns the files that were created
  */
-export async function createContextFiles(paths: ProjectPaths): Promise<readonly string[]> {
+export async function createContextFiles(
+  paths: ProjectPaths,
+  { oneFilePerType = false } = {},
+): Promise<readonly string[]> {
   const createdFiles: string[] = [];
   await requireCheckedOut(paths.contextDir);
   await createHubDir(paths);
+
+  const isPerEntry = !oneFilePerType && (await startsWithOneFilePerEntry(paths));
+  if (isPerEntry) createdFiles.push(...(await enableOneFilePerEntry(paths)));
+
   const needsTemplates = !usesOneFilePerEntry(paths) || hasMainFiles(paths);
   for (const type of needsTemplates ? ENTRY_TYPES : []) {
     const file = paths.files[type];

@@ -11,10 +11,10 @@ import { ctxHome, type Env, PRIVATE_FILE_MODE } from '../../machine/files/platfo
 import { sha256Hex } from '../../machine/files/sha256';
 import { listRemoteUrls } from '../../machine/git/config';
 import { parseRemoteUrl } from '../../machine/git/remote-url';
-import { requireCheckedOut } from '../../machine/git/sparse-checkout';
+import { findRepositoryRoot } from '../../machine/git/repository';
 import type { EntryInput } from '../../model/context-files/model';
 import { ENTRY_TYPES, sanitizeName, type EntryType } from '../../model/entry/entry';
-import { createHubDir, rejectLinkedFolder } from './hub-directory';
+import { rejectLinkedFolder } from './hub-directory';
 import { isEntryFileName, type ProjectPaths } from './project-directory';
 
 const README = `# Entries
@@ -52,13 +52,15 @@ export async function enableOneFilePerEntry(paths: ProjectPaths): Promise<readon
 export const hasMainFiles = ({ files }: ProjectPaths): boolean =>
   Object.values(files).some((file) => fs.existsSync(file));
 
-/** Gives this layout to a project that has no entry files yet, if its repository has a remote. */
-export async function startWithOneFilePerEntry(paths: ProjectPaths): Promise<void> {
-  if (hasMainFiles(paths) || fs.existsSync(paths.entriesDir)) return;
-  if ((await listRemoteUrls(paths.root)).length === 0) return;
-  await requireCheckedOut(paths.contextDir);
-  await createHubDir(paths);
-  await enableOneFilePerEntry(paths);
+/**
+ * Whether a project has no layout yet, and will get this one. A repository with a remote has pull requests, and the
+ * first two that add an entry to the same file would conflict.
+ */
+export async function startsWithOneFilePerEntry(paths: ProjectPaths): Promise<boolean> {
+  if (hasMainFiles(paths) || fs.existsSync(paths.entriesDir)) return false;
+  // The folder of a new project in a monorepo may not exist yet.
+  const repository = findRepositoryRoot(paths.root);
+  return repository !== undefined && (await listRemoteUrls(repository)).length > 0;
 }
 
 /** To Git, a URL without a colon is a local path, even if it looks like a host's name. */

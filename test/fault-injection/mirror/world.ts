@@ -89,7 +89,7 @@ export class World {
     this.git(this.host, 'init', '-q', '--bare', this.remote);
     this.git(this.host, 'init', '-q');
     this.git(this.host, 'remote', 'add', 'origin', this.remote);
-    await this.host.print('init');
+    await this.host.print('init', '--one-file-per-type');
     const kinds = [
       'record',
       'rule',

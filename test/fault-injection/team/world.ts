@@ -147,7 +147,7 @@ export class World {
     // Git ignores the depth for a plain path.
     const source = this.model.isShallow(name) ? ['--depth=1', pathToFileURL(remote).href] : [remote];
     git(outside, 'clone', '-q', '--template=', ...source, folder.dir);
-    succeeded(await this.ctx(folder, ['init', '--share']));
+    succeeded(await this.ctx(folder, ['init', '--share', '--one-file-per-type']));
   }
 
   /** Replaces the shallow clone with a new one, which lacks all the history up to now. */

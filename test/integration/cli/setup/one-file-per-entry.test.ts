@@ -6,7 +6,15 @@ import path from 'node:path';
 import { clone, commit, git, tryGit } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { hasGit, removeTempDirs, tempDir } from '../../../support/processes';
-import { type CliProject, connect, DECISION_FIELDS, logOf, newProject, succeeded } from '../../../support/projects';
+import {
+  type CliProject,
+  connect,
+  DECISION_FIELDS,
+  logOf,
+  newProject,
+  projectAt,
+  succeeded,
+} from '../../../support/projects';
 import { story } from '../../../support/story';
 
 const LEARNING_FIELDS = ['--context', 'It broke', '--lesson', 'Test it first', '--application', 'Add a test'];
@@ -75,6 +83,48 @@ describe('one file per entry (needs Git)', () => {
     assert.equal(await mergeOnHost(project, 10), 0);
     assert.equal((await listEntries(project, '--local')).length, 41);
     assert.equal(project.read('CONVENTIONS.md'), before);
+  });
+
+  describe('in a new repository with a remote', () => {
+    function newClone(): CliProject {
+      const project = projectAt(tempDir());
+      git(project, 'init', '-q');
+      git(project, 'remote', 'add', 'origin', 'https://git.example.org/acme/shop');
+      return project;
+    }
+
+    it('is the default', async () => {
+      const project = newClone();
+      await run(project, 'init');
+      commit(project);
+      assert.equal(await mergeOnHost(project, 2), 0);
+      assert.equal((await project.ctx(['init', '--one-file-per-type'])).code, 78);
+
+      await run(project, 'init', 'services/api');
+      assert.ok(fs.existsSync(path.join(project.dir, 'services/api/.context/entries/README.md')));
+    });
+
+    it('comes with the first entry, if another command has created the project', async () => {
+      for (const words of [
+        ['add', 'convention', 'Money is in cents'],
+        ['import', 'AGENTS.md', '--yes'],
+      ]) {
+        const project = newClone();
+        fs.mkdirSync(project.file(''));
+        fs.writeFileSync(path.join(project.dir, 'AGENTS.md'), '# Style\n\n- Always keep money in cents\n');
+        await run(project, ...words);
+        assert.equal(fs.readdirSync(project.file('entries/conventions')).length, 1);
+        assert.ok(!fs.existsSync(project.file('CONVENTIONS.md')));
+      }
+    });
+
+    it('gives way to --one-file-per-type, which the project keeps', async () => {
+      const project = newClone();
+      await run(project, 'init', '--one-file-per-type');
+      await run(project, 'init');
+      await run(project, 'add', 'convention', 'Money is in cents');
+      assert.match(project.read('CONVENTIONS.md'), /Money is in cents/);
+    });
   });
 
   it('is suggested for any remote on the network', async () => {

@@ -46,7 +46,7 @@ describe('projects (needs Git)', () => {
 
   async function createProject(name: string, origin?: string): Promise<CliProject> {
     const project = createRepository(name, lena, origin);
-    await run(project, 'init', '--share');
+    await run(project, 'init', '--share', '--one-file-per-type');
     await share(project, `Keep ${name} simple`);
     commit(project);
     return project;

@@ -75,7 +75,7 @@ story('sharing from branches', function () {
 
   it('offers an existing project the switch once, at the first share from a branch', async () => {
     const billing = clone('billing');
-    succeeded(await billing.ctx(['init', '--share']));
+    succeeded(await billing.ctx(['init', '--share', '--one-file-per-type']));
     commit(billing);
     const driver = await open(billing);
     await driver.connected();
