@@ -10,6 +10,7 @@ import { removeTempDirs, tempDir, until, userEnv } from '../../../support/proces
 import { story } from '../../../support/story';
 import { Driver } from '../support/driver';
 import { freePort, readHub } from '../support/hub';
+import { shareEntry } from '../support/new-decision';
 import { CURRENT_VERSION, OLD_VERSION, packageOldExtension } from '../support/old-hub';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
@@ -57,10 +58,8 @@ story('updating the extension', function () {
   it('sets up a hub, agents and the merge driver with the old version', async () => {
     await open();
     await window.clickWelcome('Share a Decision');
-    await window.page.locator('.editor-instance .monaco-editor.focused').waitFor();
-    await window.fillIn('Keep prices in cents', 'Floats lost a cent per order.');
-    await window.lens('Share').click();
-    await window.status(/Shared as #1/);
+    await shareEntry(window, 'Keep prices in cents', 'Floats lost a cent per order.');
+    await window.toasts('Shared as #1').waitFor();
     assert.equal(readHub(bench.home)?.version, OLD_VERSION);
     assert.match(readDriver(), /merge-file/);
     runShell("ctx add rule logger 'Use the logger' --globs '*.js' --forbid console");
