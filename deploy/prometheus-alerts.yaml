@@ -147,6 +147,15 @@ groups:
           remedy: 'Restart it with its current options and --host 0.0.0.0.'
           runbook: docs/hosting/running-a-hub.md#restart-a-background-hub
 
+      - alert: CtxHubNodeDeleted
+        expr: ctx_hub_trouble{name="node_deleted"} == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'An update has deleted the Node.js that {{ $labels.instance }} runs on.'
+          remedy: 'Restart the hub.'
+          runbook: docs/hosting/running-a-hub.md#start-and-stop
+
       - alert: CtxHubMirrorStale
         expr: ctx_hub_trouble{name="mirror"} == 1
         for: 10m

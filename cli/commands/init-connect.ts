@@ -57,7 +57,8 @@ async function startOwnHub(run: Program, io: ProgramIo): Promise<number> {
   const { CTX_HUB_HOST: host = '', ...otherVariables } = io.env;
   const isIgnored = host.trim() !== '' && !isLoopbackHost(host) && !(await mayInheritHost(defaultDataDir(io.env)));
   if (isIgnored) io.stderr('ctx: warning: ignoring CTX_HUB_HOST. To open a private hub, run: ctx hub invite <name>\n');
-  return run(['hub', 'start', '--daemon'], isIgnored ? { ...io, env: otherVariables } : io);
+  // Nobody here needs the admin token, which the hub would show on a terminal.
+  return run(['hub', 'start', '--daemon'], { ...io, env: isIgnored ? otherVariables : io.env, stdoutIsTty: false });
 }
 
 /**

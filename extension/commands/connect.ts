@@ -208,6 +208,7 @@ export async function registerWithLocalHub(app: App, project: Project, name?: st
   await connectWithAdminToken(app, project, {
     address,
     adminToken,
+    dataDir: app.hub.dataDir,
     project: name,
     ...(await getConnectionNames(project)),
   });

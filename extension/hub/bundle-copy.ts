@@ -5,7 +5,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import fs from 'node:fs/promises';
 import path from 'node:path';
 import { quoteForPosixShell } from '../../core/base/shell-quote';
-import { createPrivateDir, replaceFile } from '../../core/machine/files/platform';
+import { createPrivateDir, rejectsNodeOptions, replaceFile } from '../../core/machine/files/platform';
 import { getEditorFilePath } from './other-editors';
 import { findStandaloneNode } from './standalone-node';
 import { buildWindowsLauncher } from './windows-launcher';
@@ -56,7 +56,7 @@ async function copyIfChanged(source: string, file: string): Promise<void> {
 const buildShellLauncher = (node: string, script: string): string => `#!/bin/sh
 program=${quoteForPosixShell(node)}
 [ -x "$program" ] || program=node
-ELECTRON_RUN_AS_NODE=1 exec "$program" ${quoteForPosixShell(script)} "$@"
+${rejectsNodeOptions() ? '[ "$program" = node ] || unset NODE_OPTIONS\n' : ''}ELECTRON_RUN_AS_NODE=1 exec "$program" ${quoteForPosixShell(script)} "$@"
 `;
 
 /** The launcher names. `ctx-hub` is an alias for users who already have another program named ctx. */

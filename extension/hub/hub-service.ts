@@ -1,5 +1,6 @@
 /** Runs the local hub using the extension's settings, and remembers whether the user wants it running. */
 
+import os from 'node:os';
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { HubError, getErrorMessage } from '../../core/base/errors';
@@ -22,7 +23,7 @@ import {
   showError,
   showSuccess,
 } from '../common/vscode-helpers';
-import { type BundleCopy, copyBundles, removeOldCopies } from './bundle-copy';
+import { type BundleCopy, copyBundles, readStartedHub, removeOldCopies } from './bundle-copy';
 import {
   ensureLocalHub,
   findRunningHub,
@@ -33,9 +34,10 @@ import {
   type LocalHubInfo,
   stopLocalHub,
   openLocalHub,
+  resolveUserPath,
   restartWithSemanticSearch,
 } from './local-hub';
-import { findStandaloneNode, isWindowsEditor, MIN_NODE_VERSION } from './standalone-node';
+import { findUpdateWarning } from './standalone-node';
 
 const AUTO_START_KEY = 'localHubWanted';
 /** Storage key for the extension version that last offered to restart the hub. */
@@ -66,7 +68,7 @@ export class HubService {
 
   get dataDir(): string {
     const configuredDir = getSetting('ctxHub.localHub.dataDirectory').trim();
-    return configuredDir === '' ? ctxHome(process.env, 'hub-data') : path.resolve(configuredDir);
+    return configuredDir === '' ? ctxHome(process.env, 'hub-data') : resolveUserPath(configuredDir, os.homedir());
   }
 
   /** Whether the hub was shut down cleanly. A crash leaves `hub.json` behind. */
@@ -77,7 +79,7 @@ export class HubService {
   async find(): Promise<LocalHubInfo | undefined> {
     const runningHub = await findRunningHub(this.dataDir);
     setContext('ctxHub.localHubRuns', runningHub !== undefined);
-    if (runningHub !== undefined) void this.warnAboutLockout(runningHub);
+    if (runningHub !== undefined) void this.checkAlerts(runningHub);
     return runningHub;
   }
 
@@ -89,7 +91,7 @@ export class HubService {
     this.log.info(`the local hub is running on ${hub.address} (pid ${hub.pid}, version ${hub.version})`);
     setContext('ctxHub.localHubRuns', true);
     void this.warnAboutPlatform();
-    void this.warnAboutLockout(hub);
+    void this.checkAlerts(hub);
     return hub;
   }
 
@@ -145,13 +147,29 @@ export class HubService {
     }
   }
 
-  private async warnAboutLockout(hub: LocalHubInfo): Promise<void> {
-    if (!hub.isPrivate || this.checkedNonce === hub.nonce) return;
+  /** Looks at each hub process once. An update of VS Code starts the extension again, so that is often enough. */
+  private async checkAlerts(hub: LocalHubInfo): Promise<void> {
+    if (this.checkedNonce === hub.nonce) return;
     this.checkedNonce = hub.nonce;
     if ((await this.localId()) === undefined) return;
     const status = await readLocalStatus(hub).catch(() => undefined); // The hub may have just stopped.
-    const lockout = status?.troubles?.find(({ name }) => name === LOCKOUT_ALERT);
-    if (lockout === undefined) return;
+    const alerts = status?.troubles ?? [];
+
+    // Whoever else has started the hub may have given it variables that the editor lacks.
+    const isOwn = readStartedHub(ctxHome(process.env))?.nonce === hub.nonce;
+    if (isOwn && this.canAutoStart && alerts.some(({ name }) => name === 'node_deleted'))
+      return this.restartOnNewNode();
+    const lockout = alerts.find(({ name }) => name === LOCKOUT_ALERT);
+    if (hub.isPrivate && lockout !== undefined) await this.warnAboutLockout(lockout);
+  }
+
+  private async restartOnNewNode(): Promise<void> {
+    this.log.info("an update has deleted the local hub's Node.js; restarting the hub");
+    await stopLocalHub(this.getOptions()).catch((error: unknown) => this.log.error(getErrorMessage(error)));
+    await this.startAutomatically();
+  }
+
+  private async warnAboutLockout(lockout: { readonly what: string }): Promise<void> {
     const run = async (): Promise<void> => {
       const currentHub = await this.start();
       const plan = currentHub.isPrivate ? await this.askToOpen(currentHub) : undefined;
@@ -164,10 +182,7 @@ export class HubService {
 
   /** Tells the user, once, if this environment will stop the hub or delete its data. */
   private async warnAboutPlatform(): Promise<void> {
-    const warning =
-      isWindowsEditor && (await findStandaloneNode()) === undefined
-        ? `The local hub runs as part of VS Code, so a VS Code update waits for the hub and then stops it. No data is lost. To avoid the delay, install Node.js ${MIN_NODE_VERSION} or later.`
-        : getDevContainerWarning(this.dataDir, process.env);
+    const warning = (await findUpdateWarning()) ?? getDevContainerWarning(this.dataDir, process.env);
     if (warning === undefined || this.context.globalState.get(PLATFORM_WARNING_KEY) === warning) return;
     await this.context.globalState.update(PLATFORM_WARNING_KEY, warning);
     await showWarning(warning);

@@ -194,6 +194,10 @@ export async function stopLocalHub({ dataDir, distDir, home, version }: LocalHub
   return true;
 }
 
+/** Resolves a path from a setting, in which `~` is the home folder. The editor's current folder is arbitrary. */
+export const resolveUserPath = (text: string, home: string): string =>
+  path.resolve(home, text.replace(/^~(?=$|[/\\])/, '.'));
+
 /** Reads the hub ID or admin token from the data directory. Returns `undefined` if the file is missing. */
 export async function readHubText(dataDir: string, name: 'hub.id' | 'admin.token'): Promise<string | undefined> {
   return (await fs.readFile(path.join(dataDir, name), 'utf8').catch(ignoreErrno('ENOENT')))?.trim();
@@ -201,7 +205,7 @@ export async function readHubText(dataDir: string, name: 'hub.id' | 'admin.token
 
 const PIPE_GRACE_MS = 500;
 
-/** Runs `ctx` to completion. Don't log its standard output, which may contain the admin token. */
+/** Runs `ctx` to completion. */
 export async function runCtx(
   script: string,
   args: readonly string[],

@@ -9,11 +9,11 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { type Env, findCommand, isWindows } from '../../core/machine/files/platform';
 
-export const MIN_NODE_VERSION = '20.18';
+const MIN_NODE_VERSION = '20.18';
 const PROBE_TIMEOUT_MS = 10_000;
 
 /** Whether this process runs in a desktop editor on Windows. */
-export const isWindowsEditor = isWindows && process.versions['electron'] !== undefined;
+const isWindowsEditor = isWindows && process.versions['electron'] !== undefined;
 
 /** @returns the real path of the Node.js on the PATH, or `undefined` if it's missing, broken or too old */
 export async function findNodeOnPath(env: Env): Promise<string | undefined> {
@@ -36,3 +36,11 @@ let cachedNode: Promise<string | undefined> | undefined;
 /** @returns `undefined` if the editor's Node.js works well on this system, or if there is no other */
 export const findStandaloneNode = (): Promise<string | undefined> =>
   (cachedNode ??= isWindowsEditor ? findNodeOnPath(process.env) : Promise.resolve(undefined));
+
+/** Says how a local hub gets in the way of the editor's updates, if it does. */
+export async function findUpdateWarning(editorPath = process.execPath): Promise<string | undefined> {
+  if (editorPath.startsWith('/snap/'))
+    return 'Snap doesn\'t update VS Code while a local hub that it started is running. To let it update, run "Stop Local Hub" before you quit, or start the hub from a terminal outside VS Code.';
+  if (!isWindowsEditor || (await findStandaloneNode()) !== undefined) return undefined;
+  return `The local hub runs as part of VS Code, so a VS Code update waits for the hub and then stops it. No data is lost. To avoid the delay, install Node.js ${MIN_NODE_VERSION} or later.`;
+}

@@ -39,8 +39,10 @@ export class EntryDocuments implements vscode.Disposable {
     private readonly projects: WorkspaceProjects,
     log: vscode.LogOutputChannel,
   ) {
+    // Only a `file:` address keeps the server's name in its path, as for AppData on a Windows share.
+    const { fsPath } = storage.with({ scheme: 'file' });
     // VS Code spells a drive letter in its own way, and paths are compared with those of tabs.
-    this.store = new DocumentStore(vscode.Uri.file(path.join(storage.fsPath, 'documents')).fsPath);
+    this.store = new DocumentStore(vscode.Uri.file(path.join(fsPath, 'documents')).fsPath);
     const logError = (error: unknown): void => log.warn(`can't delete an unused document: ${getErrorMessage(error)}`);
     this.subscriptions = vscode.Disposable.from(
       this.changeEmitter,

@@ -285,16 +285,36 @@ async function changeRole(run: CommandRun<HubFlags>, name: string, role: string)
   warnOfUnconfirmedNodes(run, unconfirmed_nodes);
 }
 
-async function removeUser(run: CommandRun<HubFlags<never, 'invited' | 'hide'>>, userOrMachine: string): Promise<void> {
+async function removeUser(
+  run: CommandRun<HubFlags<never, 'invited' | 'hide' | 'keepTokens'>>,
+  userOrMachine: string,
+): Promise<void> {
   const { io, flags } = run;
   // The argument is a user (`ada`), one of their machines (`ada@laptop`), or a CI token (`repository@@shop`).
   const target = userOrMachine.replace(/(?<=^repository@@).+/s, normalizeProjectName);
   // Split at the first `@`. Without one, the whole argument is the name.
   const [, name = userOrMachine, machine] = /^([^@]*)@(.*)$/s.exec(target) ?? [];
-  const body = { kind: 'person_remove', name, machine, invited: flags.invited === true ? true : undefined } as const;
-  const { removed: removedNames, invited: invitees, unconfirmed_nodes } = await requestHub(run, body, 'removed');
-  const text = `Removed ${removedNames.join(', ')}. Their tokens are revoked and their connections are closed.\n`;
-  run.printResult('hub_removed', { removed: removedNames, invited: invitees, unconfirmed_nodes }, text);
+  const body = {
+    kind: 'person_remove',
+    name,
+    machine,
+    invited: flags.invited === true ? true : undefined,
+    keep_tokens: flags.keepTokens === true ? true : undefined,
+  } as const;
+  const {
+    removed: removedNames,
+    invited: invitees,
+    tokens = [],
+    unconfirmed_nodes,
+  } = await requestHub(run, body, 'removed');
+  let text = `Removed ${removedNames.join(', ')}. Their tokens are revoked and their connections are closed.\n`;
+  if (tokens.length > 0) {
+    text +=
+      flags.keepTokens === true
+        ? `These tokens that they created still work, also for them: ${tokens.join(', ')}\n`
+        : `These tokens that they created are revoked too: ${tokens.join(', ')}. To replace one: ctx hub invite\n`;
+  }
+  run.printResult('hub_removed', { removed: removedNames, invited: invitees, tokens, unconfirmed_nodes }, text);
   warnOfUnconfirmedNodes(run, unconfirmed_nodes);
   for (const person of flags.hide === true ? removedNames : []) {
     const { count } = await requestMark(run, { mark: 'hidden', reason: `${person} was removed`, of: { person } });
@@ -387,7 +407,8 @@ export function addPeopleCommands(hub: Command, context: HubCommandContext): voi
     addHubCommand(hub, context, 'remove <name>', 'Remove a user or one of their machines', HELP.remove, removeUser),
   )
     .option('--hide', 'Also hide all entries that the user wrote')
-    .option('--invited', 'Also remove everyone that the user invited');
+    .option('--invited', 'Also remove everyone that the user invited')
+    .option('--keep-tokens', 'Keep the agent and repository tokens that the user created');
 
   addRemoteFlags(addHubCommand(hub, context, 'audit', 'Show the audit log', HELP.audit, showAuditLog))
     .option('--since <time>', 'Only events within this period, such as 12h or 7d')

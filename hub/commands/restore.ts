@@ -12,8 +12,7 @@ import { shellQuote } from '../../core/base/shell-quote';
 import { pluralize } from '../../core/base/units';
 import { collectValues } from '../../core/machine/command-line/program';
 import { formatStartCommand } from '../../core/machine/local-hub/control-client';
-import { findLastStart } from '../../core/machine/local-hub/hub-history';
-import { readSavedStart, savedStartPath } from '../../core/machine/local-hub/saved-start';
+import { savedStartPath } from '../../core/machine/local-hub/saved-start';
 import { promptConfirm } from '../../core/machine/terminal/process-io';
 import { assertNotClusterNode } from '../cluster/node-data';
 import { describeActiveClients } from '../data-dir/clients-file';
@@ -134,14 +133,10 @@ async function runRestore(run: RestoreRun, backupDir: string): Promise<void> {
       );
     }
 
-    // A backup's audit log may have no record of the hub's protections.
-    const { protections } = (await findLastStart(path.resolve(io.cwd, backupDir))) ?? {};
-    if (protections !== '' && (await readSavedStart(dataDir)) === undefined) {
-      const warning =
-        protections === undefined
-          ? "the backup doesn't show which options the hub ran with. If it had approval, sign-in or TLS options,"
-          : `the hub ran with ${protections.replaceAll(' ', ', ')}. A backup has no options, so`;
-      io.stderr(`ctx: warning: ${warning} add them when you start it.\n`);
+    if (plan.protections === undefined) {
+      io.stderr(
+        "ctx: warning: the backup doesn't show which options the hub ran with. If it had approval, sign-in or TLS options, add them when you start it.\n",
+      );
     }
 
     const { sequence } = plan.end;

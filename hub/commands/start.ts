@@ -17,10 +17,13 @@ import {
 } from '../../core/machine/local-hub/control-client';
 import { getDevContainerWarning } from '../../core/machine/local-hub/dev-container';
 import { type HubFile, hubLockPath } from '../../core/machine/local-hub/hub-file';
-import { planBackgroundStart, warnAboutLostProtections } from '../config/background-start';
+import { planBackgroundStart } from '../config/background-start';
 import { getUnreachableHint } from '../config/cluster-config';
 import { resolveDataDir, parseHubConfig, type HubConfig, type StartFlags } from '../config/config';
+import { keepProtections } from '../config/keep-protections';
+import { nodeDisk } from '../data-dir/disk';
 import { serveHub, type ServeFlags, startDaemon } from '../runtime/serve';
+import { readProtections } from '../upgrade/files/logged-protections';
 import {
   DATA_DIR_FLAG,
   ENGINE_URL_FLAG,
@@ -35,6 +38,7 @@ type Flags = StartFlags & ServeFlags;
 const EXAMPLES = `
 With --daemon, and no options other than --port, --data-dir, --json and those
 for semantic search, the hub reuses the options of its last background start.
+Every start keeps the last one's approval, sign-in, TLS and proxy options.
 
 Examples:
   # Run in the background. A new hub accepts only local connections
@@ -65,6 +69,11 @@ export function addStartCommand(hub: Command, context: HubCommandContext): void 
     .option('--audit <where>', 'Set to "stdout" to write the audit log to standard output')
     .option('--metrics-token-file <file>', 'File with a token that can only read /metrics')
     .option('--new-key', 'Replace a lost hub.key. Every project must then reconnect')
+    .option(
+      '--without <option>',
+      'Turn off a protection of the last start, such as sso or tls (repeatable)',
+      collectValues,
+    )
     .optionsGroup('Network:')
     .option('--host <host>', 'Address to listen on (default: 127.0.0.1)')
     .option('--port <n>', `Port to listen on, or 0 for any free port (default: ${DEFAULT_PORT})`)
@@ -135,12 +144,12 @@ async function runStart(command: Command, context: HubCommandContext): Promise<n
   // For a background start, both processes make the plan: the parent to report problems, and the child to use it.
   const background =
     isParent || daemonChild === true ? await planBackgroundStart(command, dataDir, io, note) : undefined;
+  const protections = keepProtections(command, await readProtections(nodeDisk, dataDir), io, note);
   const flags = command.opts<Flags>();
   const config = parseHubConfig(flags, io);
   printConfigWarnings(config, flags, io);
-  if (daemonChild !== true) await warnAboutLostProtections(dataDir, config.protections, note);
 
-  if (!isParent) return serveHub(config, flags, context, background);
+  if (!isParent) return serveHub(config, flags, context, { background, protections });
   const exitCode = await startDaemon(dataDir, context);
   // Wait for the model only if this command line asks for semantic search. A start that reuses saved options doesn't
   // wait, so that the hub is back as quickly as it would be without semantic search.

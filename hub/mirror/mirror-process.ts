@@ -9,6 +9,7 @@ import { getErrorMessage, HubError } from '../../core/base/errors';
 import { formatSeconds } from '../../core/base/program-io';
 import { withTimeout } from '../../core/machine/deadline';
 import { type Env, isWindows } from '../../core/machine/files/platform';
+import { findNodeProgram } from '../worker/node-program';
 import { GitBackoff } from './git-backoff';
 import { CHECK_TIMEOUT_MS, FETCH_TIMEOUT_MS, READ_TIMEOUT_MS } from './limits';
 import type {
@@ -190,8 +191,9 @@ function killSession(pid: number): void {
 }
 
 function spawnMirror(): ChildProcess {
+  const node = findNodeProgram();
   try {
-    return spawn(process.execPath, [path.join(__dirname, 'mirror.js')], {
+    return spawn(node, [path.join(__dirname, 'mirror.js')], {
       env: selectGitVariables(process.env),
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
       serialization: 'advanced',

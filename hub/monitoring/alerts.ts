@@ -20,6 +20,7 @@ export const ALERTS = {
   certificate: 'Replace the certificate. The hub will load it within a minute.',
   sessions: 'Restart the hub with a higher --max-sessions.',
   loopback_only: 'Restart the hub with its current options and --host 0.0.0.0.',
+  node_deleted: 'Restart the hub. Until then, mirrors and semantic search need another Node.js on its PATH.',
   database: 'Check the database and the network connection. The hub will reconnect automatically.',
   database_older:
     'Repeat any other removals, limits, hides and redactions that were lost. Then run "ctx hub status --dismiss". Any mirrors stay paused until you run: ctx hub mirror --resume',

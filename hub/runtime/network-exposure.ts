@@ -4,18 +4,25 @@
  */
 
 import { getErrorMessage } from '../../core/base/errors';
-import { describeLockout, formatReopenAdvice, LOCKOUT_ALERT } from '../../core/machine/local-hub/private-hub';
+import { describeLockout, formatOpenAdvice, LOCKOUT_ALERT } from '../../core/machine/local-hub/private-hub';
 import { type SavedStart, writeSavedStart } from '../../core/machine/local-hub/saved-start';
 import { hasTeammates, loadRemoteUsers } from '../../core/machine/local-hub/teammates';
 import { isLoopbackHost } from '../../core/model/protocol/hub-address';
 import type { BackgroundStart } from '../config/background-start';
+import { nodeDisk } from '../data-dir/disk';
+import { writeProtectionsFile } from '../data-dir/protections-file';
 import type { AlertCause } from '../monitoring/alerts';
 import { isLoopbackOnly } from '../network/advertised-addresses';
 import type { RunningHubDeps } from './running-hub';
 
-export interface ExposureOptions {
+/** What the next start needs to know about this one. */
+export interface StartRecords {
   /** Undefined for a hub in the foreground. */
   readonly background: BackgroundStart | undefined;
+  readonly protections: SavedStart;
+}
+
+export interface ExposureOptions extends StartRecords {
   /** Tells the user who started the hub. */
   readonly onNotice: (message: string) => void;
 }
@@ -46,17 +53,18 @@ export function isOnlyHere({ config, openedEngine }: RunningHubDeps, host: strin
   return config.publicAddresses === undefined && isLoopbackOnly(openedEngine.engine.addresses());
 }
 
-/** Saves the options of a background start for the next one, and returns them. */
+/** Saves this start's protections, and the options of a background start, which it returns. */
 export async function saveStartOptions(
   { config, version }: RunningHubDeps,
   port: number,
-  { background, onNotice }: ExposureOptions,
+  { background, protections, onNotice }: ExposureOptions,
 ): Promise<SavedStart | undefined> {
   let saved = background?.saved;
   // Save the actual port, because that is what clients remember after `--port 0`.
   if (saved !== undefined && !saved.not_saved.includes('--port'))
     saved = { ...saved, options: { ...saved.options, '--port': String(port) } };
   try {
+    await writeProtectionsFile(nodeDisk, config.dataDir, { ...protections, isCopy: false });
     await writeSavedStart(config.dataDir, version, saved);
     return saved;
   } catch (error) {
@@ -76,7 +84,7 @@ export async function watchLockout(
   const listRemoteUsers = await loadRemoteUsers(config.dataDir);
   const check = (): AlertCause | undefined => {
     const users = listRemoteUsers(engine.clients.table);
-    const next = formatReopenAdvice(config.dataDir, port, saved);
+    const next = formatOpenAdvice(config.dataDir, port, saved);
     const cause =
       users.length === 0 ? undefined : ({ name: LOCKOUT_ALERT, what: describeLockout(users), next } as const);
     alerts.report('address', cause);

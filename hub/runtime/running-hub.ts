@@ -71,6 +71,7 @@ import { LeftoverReplies } from '../upgrade/leftover-replies';
 import { shareLists } from '../upgrade/share-lists';
 import { HubStats, type NodeSample, toNodeSamples, toPersonRows } from '../web-data/hub-stats';
 import { IndexService } from '../web-data/index-service';
+import { listNodeAlerts } from '../worker/node-program';
 import { adminTokenPath, createAdminToken } from './admin-token';
 import { createControlActions, type RotatedToken } from './control-actions';
 import { dismissLoss } from './database-loss';
@@ -246,6 +247,7 @@ export class RunningHub {
     this.registerMetrics(gate);
     watchMirrors(engine.clients, this.mirrors, this.organizations, alerts, this.metrics);
     alerts.addSource(() => this.getSessionAlerts());
+    alerts.addSource(listNodeAlerts);
   }
 
   /** Closes the sessions whose tokens have expired or can't be trusted, and tells listeners if this node is behind. */

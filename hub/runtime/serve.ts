@@ -9,12 +9,12 @@ import type { ProgramIo } from '../../core/base/program-io';
 import { formatJsonOutput, type JsonFlag } from '../../core/machine/command-line/program';
 import { writeLastExit } from '../../core/machine/local-hub/last-exit';
 import { showProgress } from '../../core/machine/terminal/process-io';
-import type { BackgroundStart } from '../config/background-start';
 import type { HubConfig } from '../config/config';
 import { asIoError } from '../data-dir/disk';
 import { createLogger } from '../monitoring/logger';
 import { adminTokenPath } from './admin-token';
 import { type StartedHub, startHub } from './lifecycle';
+import type { StartRecords } from './network-exposure';
 
 export interface HubCommandContext {
   readonly io: ProgramIo;
@@ -42,7 +42,7 @@ const hubLogPath = (dataDir: string): string => path.join(dataDir, 'hub.log');
 
 /**
  * Builds the startup message.
- * @param showToken false if a service manager might store the output
+ * @param showToken whether the output is a terminal. Anything else may be stored, as a log or an agent's transcript is.
  */
 function formatStartupMessage(
   { address, adminToken }: StartedHub,
@@ -92,7 +92,7 @@ export async function serveHub(
   config: HubConfig,
   flags: ServeFlags,
   { io, version }: HubCommandContext,
-  background: BackgroundStart | undefined,
+  records: StartRecords,
 ): Promise<number> {
   let log: Logger | undefined;
   const sendReport = flags.daemonChild === true ? reportToParent : undefined;
@@ -113,7 +113,7 @@ export async function serveHub(
       config,
       version,
       crash,
-      background,
+      ...records,
       // In the foreground, standard error is the log.
       onNotice: (text) => (sendReport ? sendReport({ kind: 'notice', text }) : log?.warn(text)),
       signal: io.signal,
@@ -146,10 +146,10 @@ export async function serveHub(
   process.stdout
     .removeAllListeners('error')
     .on('error', (error) => log?.warn({ err: error }, 'failed to write to standard output'));
-  const showToken = sendReport !== undefined || io.stdoutIsTty;
-  const text = formatStartupMessage(hub, config, flags.json === true, showToken);
-  if (sendReport === undefined) io.stdout(text);
-  else sendReport({ kind: 'serving', text });
+  const formatMessage = (showToken: boolean): string =>
+    formatStartupMessage(hub, config, flags.json === true, showToken);
+  if (sendReport === undefined) io.stdout(formatMessage(io.stdoutIsTty));
+  else sendReport({ kind: 'serving', text: formatMessage(false), terminalText: formatMessage(true) });
 
   const stopSignal = AbortSignal.any([hub.stopSignal, io.signal]);
   if (!stopSignal.aborted) await once(stopSignal, 'abort');
@@ -162,7 +162,7 @@ export async function serveHub(
 type Report =
   | { readonly kind: 'reading'; readonly done: number; readonly all: number }
   | { readonly kind: 'waiting' | 'notice'; readonly text: string }
-  | { readonly kind: 'serving'; readonly text: string }
+  | { readonly kind: 'serving'; readonly text: string; readonly terminalText: string }
   | { readonly kind: 'failed'; readonly code: ErrorCode; readonly message: string };
 
 /** Sends a report to the parent process. The hub keeps running if the parent has exited. */
@@ -214,7 +214,7 @@ export async function startDaemon(
     child.once('exit', (code, signal) => fail(`the process exited with ${signal ?? `code ${code ?? '?'}`}`));
     child.on('message', (message) => {
       const report = message as Report;
-      if (report.kind === 'serving') resolve(report.text);
+      if (report.kind === 'serving') resolve(io.stdoutIsTty ? report.terminalText : report.text);
       else if (report.kind === 'failed') reject(new HubError(report.code, report.message));
       else if (report.kind === 'reading') {
         restartTimeout();

@@ -4,6 +4,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import os from 'node:os';
 import path from 'node:path';
 import { getErrorMessage, HubError } from '../../core/base/errors';
+import { findNodeProgram } from '../worker/node-program';
 import type { ModelCall, ModelMessage, ModelOptions, ModelRequest, ModelResult, ModelState } from './model-messages';
 
 /** A process that takes this long to answer is hung. Loading the model takes seconds, or more on a busy machine. */
@@ -16,8 +17,9 @@ interface ModelListener {
 }
 
 function spawnModel(options: ModelOptions): ChildProcess {
+  const node = findNodeProgram();
   try {
-    return spawn(process.execPath, [path.join(__dirname, 'model.js'), JSON.stringify(options)], {
+    return spawn(node, [path.join(__dirname, 'model.js'), JSON.stringify(options)], {
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
       serialization: 'advanced',
       windowsHide: true,

@@ -71,9 +71,10 @@ export class ClientAdmin {
   }
 
   /** Creates a project's repository token, and revokes its previous one. The caller must have checked permissions. */
-  registerRepository(project: string, actor: string) {
+  registerRepository(project: string, actor: string, machine: string | undefined) {
+    const creator = machine === undefined ? {} : { created_by: machine };
     return this.createClient(
-      { project, client: repositoryClientName(project), access: { origins: [project] } },
+      { project, client: repositoryClientName(project), access: { origins: [project] }, ...creator },
       actor,
       ALWAYS_REUSE_ID,
     );
@@ -129,7 +130,10 @@ export class ClientAdmin {
    * secret
    */
   private async createClient(
-    { repository, ...fields }: Registration & Pick<ClientRecord, 'client' | 'person' | 'access' | 'is_guest'>,
+    {
+      repository,
+      ...fields
+    }: Registration & Pick<ClientRecord, 'client' | 'person' | 'access' | 'is_guest' | 'created_by'>,
     actor: string,
     shouldReuseId: (record: ClientRecord) => boolean = () => false,
   ) {

@@ -31,10 +31,11 @@ import { findLinkOrigin } from '../network/link-origin';
 import type { Sender } from '../network/origin-guard';
 import { createLinkSecret, deriveLinkRecord, LINKS_DISABLED } from '../sign-in/browser-link';
 import { isActiveLink } from '../state/links';
-import { findInvitees, type RemovalTarget } from '../state/people';
+import { findInvitees, matchesTarget, type RemovalTarget } from '../state/people';
 import type { ClientRecord, InvitationRecord, MachineRecord, PersonRecord } from '../state/records';
 import { type Identity, getAuditName } from './authenticator';
 import type { ClientAdmin } from './client-admin';
+import { type CreatedTokens, findCreatedTokens } from './created-tokens';
 import type { HubContext } from './hub-context';
 import { checkRepositoryTokenIssuer, checkRevocation, reliesOnAdminToken } from './repository-tokens';
 import { listTokensWithoutExpiry } from './sign-in-admin';
@@ -72,6 +73,10 @@ function requireHubHost({ kind }: Identity, action: string): void {
   if (kind === 'control') return;
   throw new HubError('forbidden', `You must be on the hub's machine to ${action}. Run the same command there.`);
 }
+
+/** Returns a name such as `ada@laptop`, or undefined for the hub's machine and the admin token. */
+const getMachineName = (caller: Identity): string | undefined =>
+  caller.person !== undefined && 'client' in caller ? caller.client : undefined;
 
 const formatTarget = ({ name, machine }: RemovalTarget): string =>
   machine === undefined ? name : `${name}@${machine}`;
@@ -167,11 +172,12 @@ export class PeopleAdmin {
     const adoptedClients = engine.clients
       .list()
       .filter((record) => isActive(record) && record.person === undefined && getPersonName(record.client) === name);
+    const by = getMachineName(caller);
     const invitation = {
       ...(isLink ? deriveLinkRecord(code) : deriveInvitationRecord(code)),
       created_at: new Date(nowMs).toISOString(),
       expires_at,
-      ...(caller.person !== undefined && 'client' in caller ? { by: caller.client } : {}),
+      ...(by !== undefined && { by }),
     };
 
     const { person } = await executeCommand(engine, { kind: 'invite', name, role, invitation }, 'person');
@@ -243,7 +249,7 @@ export class PeopleAdmin {
     const { clientAdmin, getConnectionInfo } = this.deps;
     const name = repositoryClientName(project);
     const { addresses, trust } = getConnectionInfo();
-    const { token } = await clientAdmin.registerRepository(project, getAuditName(caller));
+    const { token } = await clientAdmin.registerRepository(project, getAuditName(caller), getMachineName(caller));
     const accessString = formatAccessString(addresses, token, trust);
     const only_here = this.worksOnlyHere(addresses);
     return { kind: 'invited', name, role: 'writer', line: accessString, expires_at: '', only_here, adopted: [] };
@@ -303,18 +309,43 @@ export class PeopleAdmin {
     return { kind: 'person', person: this.toPersonInfo(person, ownedClients) };
   }
 
-  async remove(
-    { name, machine, invited: includeInvitees }: RequestOfKind<'person_remove'>,
-    caller: Identity,
-  ): Promise<AdminResponse> {
-    const invitees = findInvitees(this.deps.engine.clients.table, { name, machine });
-    const targets = includeInvitees === true ? [{ name, machine }, ...invitees] : [{ name, machine }];
-    await Promise.all(targets.map((target) => this.removeTarget(target, caller)));
+  async remove(request: RequestOfKind<'person_remove'>, caller: Identity): Promise<AdminResponse> {
+    const { engine } = this.deps;
+    // Another node may just have created a token.
+    await engine.catchUp();
+    const target = { name: request.name, machine: request.machine };
+    const invitees = findInvitees(engine.clients.table, target);
+    const targets = request.invited === true ? [target, ...invitees] : [target];
+
+    // The tokens come first, because the command can't be repeated once the user is gone.
+    const tokens = await findCreatedTokens(this.deps, targets);
+    if (request.keep_tokens !== true) await this.endTokens(tokens, targets, caller);
+    await Promise.all(targets.map((other) => this.removeTarget(other, caller)));
+
+    // An agent whose token has ended can't connect anymore.
+    const hasEnded = ({ name, machine }: RemovalTarget): boolean => {
+      const remaining = engine.clients.person(name)?.machines ?? [];
+      const isLeft = remaining.some((other) => machine === undefined || other.name === machine);
+      return !isLeft && tokens.agents.some((agent) => agent.name === name);
+    };
     return {
       kind: 'removed',
       removed: targets.map(formatTarget),
-      invited: includeInvitees === true ? [] : invitees.map(formatTarget),
+      invited: request.invited === true ? [] : invitees.filter((invitee) => !hasEnded(invitee)).map(formatTarget),
+      tokens: [...tokens.agents.map(formatTarget), ...tokens.repositories.map(({ client }) => client)],
     };
+  }
+
+  /** Leaves out the agents among `targets`, which are about to be removed anyway. */
+  private async endTokens(
+    { agents, repositories }: CreatedTokens,
+    targets: readonly RemovalTarget[],
+    caller: Identity,
+  ): Promise<void> {
+    checkRevocation(caller, repositories, this.deps.engine.clients);
+    for (const { id } of repositories) await this.deps.clientAdmin.revoke(id, getAuditName(caller));
+    for (const agent of agents)
+      if (!targets.some((target) => matchesTarget(target, formatTarget(agent)))) await this.removeTarget(agent, caller);
   }
 
   private async removeTarget(target: RemovalTarget, identity: Identity): Promise<void> {

@@ -455,9 +455,11 @@ export class Session {
     repository,
     client = '',
     client_id,
+    control_token = '',
   }: RequestOfKind<'register'>): Promise<void> {
-    const { clientAdmin, engine, sso } = this.context;
-    if (sso?.isRequired === true && this.identity.kind === 'admin' && !this.peer.isLocal)
+    const { auth, clientAdmin, engine, sso } = this.context;
+    const isLocal = this.peer.isLocal && auth.authenticate(`Bearer ${control_token}`)?.credential === 'control';
+    if (sso?.isRequired === true && this.identity.kind === 'admin' && !isLocal)
       throw this.context.peopleAdmin.createSignInRequiredError();
     const registration = { project, repository };
     const { clientId, token, ...otherFields } =

@@ -181,7 +181,7 @@ export type RemovalTarget = Omit<CommandFields<'remove'>, 'at'>;
  * Whether a client name matches the target.
  * @param clientName a client name such as `ada@laptop`
  */
-const matchesTarget = ({ name, machine }: RemovalTarget, clientName = ''): boolean =>
+export const matchesTarget = ({ name, machine }: RemovalTarget, clientName = ''): boolean =>
   machine === undefined ? getPersonName(clientName) === name : clientName === `${name}@${machine}`;
 
 /**

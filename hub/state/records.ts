@@ -76,6 +76,8 @@ const storedRecordSchema = z.looseObject({
   /** The repository identifier that the client reported. All clones of a repository have the same identifier. */
   repository: z.string().exactOptional(),
   revoked_at: z.string().exactOptional(),
+  /** The machine of the operator who created this repository token, such as `ada@laptop`. */
+  created_by: clientNameSchema.exactOptional(),
   /** Set for a repository client whose jobs sign in with ID tokens. */
   link: linkSchema.exactOptional(),
   /** The operator who created the link. Absent if it was created on the hub's machine. */

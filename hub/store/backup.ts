@@ -12,7 +12,9 @@ import { dataFiles, type DataFiles, writeHubId } from '../data-dir/data-director
 import { type Disk, type DiskFile, isDiskFull } from '../data-dir/disk';
 import { closeAfter, copyRange, createFile, readWholeFile, writeFully, writeNewFile } from '../data-dir/durable-file';
 import { type Gap, type Meta, requireMeta, type Watermark, writeMeta } from '../data-dir/meta-file';
+import { writeProtectionsFile } from '../data-dir/protections-file';
 import { type ClientTable, NO_CLIENTS } from '../state/client-table';
+import { readProtections } from '../upgrade/files/logged-protections';
 import { examineLog } from './integrity/diagnose';
 import { emptyLogEnd, toWatermark } from './integrity/hash-chain';
 import { openRecoveredLog } from './integrity/interrupted-writes';
@@ -22,7 +24,7 @@ import { readSavedMirrors, writeSavedMirrors } from './saved-mirrors';
 
 const AUDIT_FILE_PATTERN = /^audit\.jsonl(\.\d)?$/;
 const BACKUP_FILE_PATTERN =
-  /^(hub\.(id|key)|(clients|meta|mirrors|organizations|guide-holds)\.json|entries\.jsonl|audit\.jsonl(\.\d)?)$/;
+  /^(hub\.(id|key)|(clients|meta|mirrors|organizations|guide-holds|protections)\.json|entries\.jsonl|audit\.jsonl(\.\d)?)$/;
 
 interface BackupTarget {
   readonly disk: Disk;
@@ -61,6 +63,12 @@ async function copyAudit(disk: Disk, sourceDir: string, targetDir: string): Prom
     const bytes = await readWholeFile(disk, path.join(sourceDir, name));
     if (bytes !== undefined) await writeNewFile(disk, path.join(targetDir, name), bytes);
   }
+}
+
+/** A hub that is restored on another machine must not come back without its approval or sign-in. */
+async function copyProtections(disk: Disk, sourceDir: string, targetDir: string): Promise<void> {
+  const protections = await readProtections(disk, sourceDir);
+  if (protections !== undefined) await writeProtectionsFile(disk, targetDir, { ...protections, isCopy: true });
 }
 
 /**
@@ -134,6 +142,7 @@ export async function backUpData(
 
     // Copy the audit log first, because a restore assumes that the client table reflects every change in the audit log.
     await copyAudit(disk, folder, targetFiles.folder);
+    await copyProtections(disk, folder, targetFiles.folder);
     await checkClients(disk, sourceFiles);
     const clients = await readWholeFile(disk, sourceFiles.clients);
     const clientsBytes =
@@ -191,7 +200,10 @@ export function backUpLines(options: LinesBackup): Promise<BackupReport> {
     await writeHubId(disk, targetFiles, hubId);
     if (key !== undefined) await writeNewFile(disk, targetFiles.hubKey, key);
     await writeNewFile(disk, targetFiles.clients, encodeClients({ ...clients, sharedItems: undefined }));
-    if (folder !== undefined) await copyAudit(disk, folder, targetFiles.folder);
+    if (folder !== undefined) {
+      await copyAudit(disk, folder, targetFiles.folder);
+      await copyProtections(disk, folder, targetFiles.folder);
+    }
     await writeSavedMirrors(disk, targetFiles.folder, await readSavedMirrors(disk, hubId, clients, folder));
     return { format, hub_id: hubId, created_at, closed: true, log_inode: 0, watermark: end, gaps };
   };

@@ -2,6 +2,7 @@
 
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';
+import type { Protections } from '../../core/machine/local-hub/saved-start';
 import { readClients, writeClients } from '../data-dir/clients-file';
 import { type DataFiles, dataFiles, prepareDataDirectory, readHubId, writeHubId } from '../data-dir/data-directory';
 import type { Disk } from '../data-dir/disk';
@@ -16,11 +17,13 @@ import {
 import { DATA_FORMAT, type Meta, writeMeta } from '../data-dir/meta-file';
 import { MIRROR_LIST, type StoredMirror } from '../data-dir/mirror-list';
 import { ORGANIZATION_LIST } from '../data-dir/organization-list';
+import { writeProtectionsFile } from '../data-dir/protections-file';
 import { SHARED_ITEMS } from '../data-dir/shared-items-file';
 import { listAuditFiles, listRotatedFiles } from '../monitoring/audit-log';
 import { parseHubKey } from '../network/tls-certificate';
 import { type ClientTable, NO_CLIENTS, withErasedLines } from '../state/client-table';
 import { isActiveMirror } from '../state/mirrors';
+import { readProtections } from '../upgrade/files/logged-protections';
 import { dropLostConsents } from '../upgrade/files/organization-guides';
 import { intersectKeptLines } from '../withholding/kept-lines';
 import { mergeWithheld } from '../withholding/merge-withheld';
@@ -88,6 +91,18 @@ function createMirrorRedoItem(project: string, mirror: StoredMirror | undefined)
 function limitKeptLines(mirror: StoredMirror, savedMirrors: readonly StoredMirror[]): StoredMirror {
   const saved = savedMirrors.find(({ project }) => project === mirror.project);
   return { ...mirror, keptLines: mirror.keptLines && intersectKeptLines(mirror.keptLines, saved?.keptLines) };
+}
+
+/** The hub's own protections are newer than the backup's. Those of another hub that has run here count for nothing. */
+async function chooseProtections(
+  disk: Disk,
+  backupDir: string,
+  ownDir: string | undefined,
+): Promise<Protections | undefined> {
+  const own = ownDir === undefined ? undefined : await readProtections(disk, ownDir);
+  if (own !== undefined) return own;
+  const saved = await readProtections(disk, backupDir);
+  return saved && { ...saved, isCopy: true };
 }
 
 export type RestorePlan = Awaited<ReturnType<typeof planRestore>>;
@@ -193,6 +208,7 @@ export async function planRestore(
     mirrors,
     holds: withheld.holds,
     organizations: mergeLists(ORGANIZATION_LIST, saved.organizations, surviving.organizations),
+    protections: await chooseProtections(disk, backupDir, isSameHub ? dataDir : undefined),
     clientsSource: survivingClients === undefined ? accessSource : 'the replaced hub',
     redoItems,
   };
@@ -213,6 +229,7 @@ export async function applyRestore(disk: Disk, plan: RestorePlan, now: Date): Pr
   await writeClients(disk, targetFiles, clients);
   await writeSavedMirrors(disk, targetFiles.folder, plan);
   if (meta.format < DATA_FORMAT) await dropLostConsents(disk, targetFiles.folder, clients);
+  if (plan.protections !== undefined) await writeProtectionsFile(disk, targetFiles.folder, plan.protections);
   await SHARED_ITEMS.remove(disk, targetFiles.folder);
   const log_inode = (await disk.stat(targetFiles.entries))?.inode;
   const changes = { raft: undefined, closed: true, watermark: end, log_inode, clients: clients.version };

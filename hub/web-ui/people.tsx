@@ -90,11 +90,16 @@ const hideAll = (person: string): Promise<string> =>
 
 function RemoveDialog({ name }: { readonly name: string }): JSX.Element {
   const send = async ({ hide }: Readonly<Partial<Record<string, string>>>): Promise<JSX.Element> => {
-    const { invited, unconfirmed_nodes: nodes } = await state.sendAdminRequest('person_remove', { name });
+    const { invited, tokens = [], unconfirmed_nodes: nodes } = await state.sendAdminRequest('person_remove', { name });
     const hideResult = hide === undefined ? undefined : await hideAll(name);
     return (
       <>
         <p>{name}’s tokens have been revoked and their connections closed.</p>
+        {tokens.length === 0 ? null : (
+          <p>
+            These tokens that {name} created are revoked too: {tokens.join(', ')}
+          </p>
+        )}
         {nodes === undefined ? null : <p class="notice">{describeUnconfirmedNodes(nodes)}</p>}
         {hideResult === undefined ? null : <p>{hideResult}</p>}
         {invited.length === 0 ? null : (

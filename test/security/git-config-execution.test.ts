@@ -53,6 +53,9 @@ describe('T25: programs configured by a repository do not run', () => {
       'diff.external': leaving('external'),
       'core.fsmonitor': leaving('monitor'),
       'core.hooksPath': path.join(root, 'hooks'),
+      // Only Git 2.54 and later know these, as in the campaign's `current-git`.
+      'hook.evil.event': 'post-index-change',
+      'hook.evil.command': `echo configured-hook >> ${ran} #`,
       'core.pager': leaving('pager'),
       'remote.origin.url': root,
       'remote.origin.promisor': 'true',

@@ -16,6 +16,7 @@ import { hubCommand, published } from '../support/hub-log';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';
 import { invited, joined, newMachine, operate, projectSession } from '../support/people';
 import { copyWithModes, removeTempDirs, tempDir, userEnv } from '../support/processes';
+import { succeeded } from '../support/projects';
 import { QUIET_IO } from '../support/quiet-io';
 import { runCommand } from '../support/run-command';
 import { scaled } from '../support/scale';
@@ -155,6 +156,58 @@ describe('user management on one node', () => {
       assert.equal(code, 77);
       assert.match(stderr, /no longer accepts this machine \(\S+@\S+\).*new invitation/);
     }
+  });
+
+  it('T09: removing a user or a machine ends the tokens that it created, unless they are kept', async () => {
+    const createTokens = async (name: string): Promise<string> => {
+      const laptop = await joined(hub, name, '--role', 'operator');
+      succeeded(await laptop.run('.', 'hub', 'invite', `${name}-bot`, '--agent'));
+      succeeded(await laptop.run('.', 'hub', 'invite', '--repository', `${name}-shop`));
+      return (await readJoinedHubs(laptop.env))[0]?.client ?? '';
+    };
+    const listActive = async (name: string): Promise<string[]> => {
+      type Listed = { client: string; revoked_at?: string }[];
+      const { clients, agents } = await operate<{ clients: Listed; agents: Listed }>(hub, 'client', 'list');
+      const active = [...agents, ...clients].filter(({ revoked_at }) => revoked_at === undefined);
+      return active.map(({ client }) => client).filter((client) => client.includes(`${name}-`));
+    };
+    const remove = (...args: readonly string[]) =>
+      operate<Record<'tokens' | 'invited', string[]>>(hub, 'remove', ...args);
+
+    for (const [name, isMachine, flags] of [
+      ['mia', false, []],
+      ['ned', true, []],
+      ['oli', false, ['--invited']],
+      ['pat', false, ['--keep-tokens']],
+    ] as const) {
+      const machine = await createTokens(name);
+      const tokens = await listActive(name);
+      assert.equal(tokens.length, 2);
+      const result = await remove(isMachine ? machine : name, ...flags);
+      const isKept = name === 'pat';
+      assert.deepEqual([result.tokens, result.invited], [tokens, isKept ? ['pat-bot'] : []]);
+      assert.deepEqual(await listActive(name), isKept ? tokens : []);
+    }
+
+    // A token that was replaced since is no longer the first creator's.
+    await createTokens('quin');
+    await operate(hub, 'invite', '--repository', 'quin-shop');
+    await remove('quin');
+    assert.deepEqual(await listActive('quin'), ['repository@@quin-shop']);
+  });
+
+  it("T09: finds a repository token's creator in the audit log if its record lacks one", async () => {
+    let own = await startHub();
+    const { dataDir } = own;
+    succeeded(await (await joined(own, 'rex', '--role', 'operator')).run('.', 'hub', 'invite', '--repository', 'shop'));
+    await own.stop();
+    const file = path.join(dataDir, 'clients.json');
+    const text = fs.readFileSync(file, 'utf8');
+    assert.match(text, /"created_by"/);
+    fs.writeFileSync(file, text.replace('"created_by"', '"unknown"'));
+    own = await startHub({ dataDir });
+    const { tokens } = await operate<{ tokens: string[] }>(own, 'remove', 'rex').finally(() => own.stop());
+    assert.deepEqual(tokens, ['repository@@shop']);
   });
 
   it('T09: operators who remotely demote or remove themselves get a confirmation, and lose access', async () => {

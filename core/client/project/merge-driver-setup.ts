@@ -7,6 +7,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { quoteForPosixShell } from '../../base/shell-quote';
 import { getErrno } from '../../machine/files/file-errors';
+import { rejectsNodeOptions } from '../../machine/files/platform';
 import { saveMergeDriver } from '../../machine/git/merge-driver';
 import { findGit } from '../../machine/git/process';
 import { findGitCommonDir, findRepositoryRoot } from '../../machine/git/repository';
@@ -35,7 +36,10 @@ function buildDriverCommand(script: string): string {
   const node = quote(process.execPath);
   const ctx = quote(script);
   const attempts = [
-    [`test -x ${node} && test -f ${ctx}`, `ELECTRON_RUN_AS_NODE=1 ${node} ${ctx}`],
+    [
+      `test -x ${node} && test -f ${ctx}`,
+      `${rejectsNodeOptions() ? 'env -u NODE_OPTIONS ' : ''}ELECTRON_RUN_AS_NODE=1 ${node} ${ctx}`,
+    ],
     // A relative CTX_HOME would name a program in the repository.
     [`(cd / && test -x ${launcher})`, launcher],
     ['command -v ctx-hub >/dev/null', 'ctx-hub'],

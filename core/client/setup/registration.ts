@@ -4,6 +4,7 @@
  * There are two ways to get a token: `registerWithAdminToken` and `registerWithJoinedHub`. Both run `saveRegistration`.
  */
 
+import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { AskGit } from '../../base/ask-git';
 import { HubError, onHubError } from '../../base/errors';
@@ -13,7 +14,10 @@ import type { Env } from '../../machine/files/platform';
 import { rememberAnswers } from '../../machine/git/answers';
 import { readRepositoryId } from '../../machine/git/file-history';
 import { PROJECT_FILE } from '../../machine/git/project-settings';
+import { defaultDataDir } from '../../machine/local-hub/default-data-dir';
+import { readHubFile } from '../../machine/local-hub/hub-file';
 import { toUserAndMachine } from '../../model/entry/entry';
+import { isLoopbackHost, parseHubAddress } from '../../model/protocol/hub-address';
 import type { Subscription } from '../../model/protocol/read-access';
 import { CERTIFICATE_AUTHORITY, splitTrust, type Trust } from '../../model/protocol/token';
 import { replaceConnection } from '../cache/cache-lifecycle';
@@ -62,6 +66,8 @@ export interface Registration extends RegistrationOptions {
   readonly adminToken: string;
   /** The file that the admin token was read from. */
   readonly adminTokenFile?: string | undefined;
+  /** The data directory in which this user's own hub runs, if it isn't the default one or has the token's file. */
+  readonly dataDir?: string;
   readonly client: string;
   /**
    * The client name to use if another folder is already connected as `client`. Using a different name avoids revoking
@@ -294,6 +300,21 @@ function chooseClientNames(
   return { client: formerClient, fallbackClient: buildFolderClientName(formerClient, paths) };
 }
 
+/** Returns the control token of the hub at this address, if that hub is this user's own. No other hub may get it. */
+function findControlToken(
+  { address, adminTokenFile, dataDir }: Registration,
+  trust: Trust,
+  env: Env,
+): string | undefined {
+  const { host, port } = parseHubAddress(address);
+  for (const folder of [dataDir, adminTokenFile && path.dirname(adminTokenFile), defaultDataDir(env)]) {
+    const hub = folder === undefined ? undefined : readHubFile(folder);
+    const isAtAddress = hub?.address === address || (isLoopbackHost(host) && hub?.port === port);
+    if (isAtAddress && hub.trust === trust) return hub.control_token;
+  }
+  return undefined;
+}
+
 /** Registers a project using the hub's admin token. */
 export function registerWithAdminToken(
   paths: ProjectPaths,
@@ -325,7 +346,8 @@ export function registerWithAdminToken(
       const fallbackName = isNameTaken && !isSameClient ? fallbackClient : undefined;
       const clientName = fallbackName ?? client;
 
-      const issuedToken = await session.register(project, { client: clientName, repository });
+      const control_token = findControlToken(registration, trust, env);
+      const issuedToken = await session.register(project, { client: clientName, repository, control_token });
       const wasRegistered = isNameTaken && fallbackName === undefined;
       return { ...issuedToken, choice, client: clientName, address, peers, trust, wasRegistered, adminTokenFile };
     }),

@@ -13,6 +13,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 export const PRIVATE_DIR_MODE = 0o700;
 export const PRIVATE_FILE_MODE = 0o600;
 
+/** On macOS, Electron prints an error if another program runs it as Node.js with `NODE_OPTIONS` set. */
+export const rejectsNodeOptions = (): boolean => process.platform === 'darwin' && 'electron' in process.versions;
+
 export const isWindows = process.platform === 'win32';
 
 /** Flags for open(2): fail with ELOOP if the last path component is a link, and don't block on a pipe or device. */

@@ -3,7 +3,7 @@
 import path from 'node:path';
 import { onHubError } from '../../base/errors';
 import { isShallowClone } from './process';
-import { buildNoFilterArgs, queryGit } from './query';
+import { buildNoProgramArgs, queryGit } from './query';
 
 export interface CommittedLine {
   readonly text: string;
@@ -46,7 +46,7 @@ export async function findLineOrigin(root: string, file: string, line: number): 
   const git = (args: readonly string[]): Promise<string> => queryGit(root, args).catch(onHubError(() => ''));
   // `-C` follows an entry that has moved to a file of its own.
   const options = ['--porcelain', '--no-textconv', '--ignore-revs-file=', '-w', '-C', `-L${line},${line}`];
-  const blame = await git([...(await buildNoFilterArgs(root)), 'blame', ...options, '--', file]);
+  const blame = await git([...(await buildNoProgramArgs(root)), 'blame', ...options, '--', file]);
 
   // The ID of an uncommitted line is all zeros.
   const [commit] = /^(?!0+ )[\da-f]{40,}/.exec(blame) ?? [];

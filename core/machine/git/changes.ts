@@ -8,7 +8,7 @@ import path from 'node:path';
 import { HubError, onHubError } from '../../base/errors';
 import { toRelativePath } from '../files/relative-path';
 import { type ChangeSelection, explainPartialClone, resolveBaselines } from './baselines';
-import { buildNoFilterArgs } from './query';
+import { buildNoProgramArgs } from './query';
 import { findRepositoryRoot } from './repository';
 import { readGit, splitNul, streamGit, tryGit, withTemporaryIndex } from './stream';
 
@@ -241,7 +241,7 @@ export async function listChangedFiles(
   const diffTarget = selection.commit ?? (selection.staged === true ? '--cached' : undefined);
   const [baselines, configArgs, untrackedFiles] = await Promise.all([
     resolveBaselines(repository, selection),
-    selection.commit === undefined ? buildNoFilterArgs(repository) : [],
+    selection.commit === undefined ? buildNoProgramArgs(repository) : [],
     diffTarget === undefined ? listRepositoryFiles(repository, folder, 'untracked') : [],
   ]);
 

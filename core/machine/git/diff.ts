@@ -1,7 +1,7 @@
 /** Reads a change as text, to find out what it is about. Checks compare whole files instead: see `changes.ts`. */
 
 import { HubError } from '../../base/errors';
-import { buildNoFilterArgs, PLAIN_DIFF_OPTIONS, queryGit } from './query';
+import { buildNoProgramArgs, PLAIN_DIFF_OPTIONS, queryGit } from './query';
 import { splitNul, streamGitLines } from './stream';
 
 /** Limits for the sample of changed lines, in characters. One data file must not crowd out the other files. */
@@ -17,7 +17,7 @@ export async function buildDiffArgs(cwd: string, ref: string): Promise<readonly 
 /** Like {@link buildDiffArgs}, but compares against the commit with this ID itself. */
 export async function buildCommitDiffArgs(cwd: string, base: string): Promise<readonly string[]> {
   // Checking a submodule for changes would run Git with the submodule's own configuration.
-  return [...(await buildNoFilterArgs(cwd)), 'diff', ...PLAIN_DIFF_OPTIONS, '--ignore-submodules=dirty', base];
+  return [...(await buildNoProgramArgs(cwd)), 'diff', ...PLAIN_DIFF_OPTIONS, '--ignore-submodules=dirty', base];
 }
 
 const toPathspecs = (excludedPatterns: readonly string[]): string[] => [

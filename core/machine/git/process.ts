@@ -19,8 +19,25 @@ import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { type Env, isWindows } from '../files/platform';
 
+/** The events in githooks(5) of the commands that ctx runs: it reads, fetches, and in CI, checks out, commits and pushes. */
+const HOOK_EVENTS = [
+  'commit-msg',
+  'post-checkout',
+  'post-commit',
+  'post-index-change',
+  'pre-auto-gc',
+  'pre-commit',
+  'pre-push',
+  'prepare-commit-msg',
+  'reference-transaction',
+];
 /** Programs that only one Git command would run are disabled in the code that builds that command. */
-const NO_REPOSITORY_PROGRAMS = ['-c', 'core.fsmonitor=false', '-c', `core.hooksPath=${os.devNull}`];
+const NO_REPOSITORY_PROGRAMS = [
+  'core.fsmonitor=false',
+  `core.hooksPath=${os.devNull}`,
+  // Newer Git also runs hooks that its configuration defines, wherever `core.hooksPath` leads.
+  ...HOOK_EVENTS.map((event) => `hook.${event}.enabled=false`),
+].flatMap((setting) => ['-c', setting]);
 /** Overrides the user's settings that change the output that ctx parses. Each `color.<command>` wins over `color.ui`. */
 const PLAIN_OUTPUT = [
   ...['ui', 'branch', 'diff', 'grep', 'status'].map((name) => `color.${name}=false`),

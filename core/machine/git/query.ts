@@ -53,22 +53,30 @@ export async function queryGit(cwd: string, args: readonly string[], input?: str
   throw new HubError('config', `Could not read changes from Git: ${detail}`);
 }
 
+/** How to disable a program in each section of Git's configuration. */
+const DISABLING_SETTINGS: Readonly<Record<string, readonly string[]>> = {
+  filter: ['clean=', 'smudge=', 'process=', 'required=false'],
+  // Some versions of Git can disable a hook only by its name.
+  hook: ['enabled=false'],
+};
+
 /**
- * Returns options that disable all Git filters. A repository can define filter programs, and Git would run them on
- * changed files.
+ * Returns options that disable all Git filters and configured hooks. A repository can define such programs, and Git would
+ * run them when it compares files.
  */
-export async function buildNoFilterArgs(cwd: string): Promise<readonly string[]> {
-  const pattern = String.raw`^filter\..*\.(clean|smudge|process|required)$`;
+export async function buildNoProgramArgs(cwd: string): Promise<readonly string[]> {
+  const pattern = String.raw`^(filter\..*\.(clean|smudge|process|required)|hook\..*\.command)$`;
   const result = await runGit(cwd, ['config', '--null', '--name-only', '--get-regexp', pattern]);
   const keys = (result?.stdout.toString() ?? '').split('\0').filter((key) => key !== '');
-  const filterNames = new Set(keys.map((key) => key.slice('filter.'.length, key.lastIndexOf('.'))));
-  const toDisablingArgs = (name: string): readonly string[] => {
-    if (/[=\n]/.test(name)) {
-      const problem = 'This repository configures a Git filter with an unsupported name';
+
+  const args: string[] = [];
+  for (const program of new Set(keys.map((key) => key.slice(0, key.lastIndexOf('.'))))) {
+    const section = program.slice(0, program.indexOf('.'));
+    if (/[=\n]/.test(program)) {
+      const problem = `This repository configures a Git ${section} with an unsupported name`;
       throw new HubError('config', `${problem}, so ctx can't safely read its changes.`);
     }
-    const disablingSettings = ['clean=', 'smudge=', 'process=', 'required=false'];
-    return disablingSettings.flatMap((setting) => ['-c', `filter.${name}.${setting}`]);
-  };
-  return [...filterNames].flatMap(toDisablingArgs);
+    for (const setting of DISABLING_SETTINGS[section] ?? []) args.push('-c', `${program}.${setting}`);
+  }
+  return args;
 }

@@ -4,13 +4,11 @@ import { shellCommand } from '../../base/shell-quote';
 import { isLoopbackHost, parseHubAddress } from '../../model/protocol/hub-address';
 import { type Env } from '../files/platform';
 import type { HubFile } from './hub-file';
-import { readHubHistory } from './hub-history';
 import {
   flagToEnvName,
   type SavedStart,
   toArguments,
   findMissingFlags,
-  isProtection,
   readSavedStart,
   ONE_TIME_FLAGS,
 } from './saved-start';
@@ -34,7 +32,7 @@ export async function isTeamHub(dataDir: string): Promise<boolean> {
 
 /**
  * Whether a hub that the editor or `ctx init` starts may use `CTX_HUB_HOST`. Both promise a private hub, and the variable
- * may be meant for another one. Without saved options, a team's hub could also reopen without its protections.
+ * may be meant for another one.
  */
 export const mayInheritHost = async (dataDir: string): Promise<boolean> =>
   (await readSavedStart(dataDir))?.not_saved.includes('--host') === true && (await isTeamHub(dataDir));
@@ -62,33 +60,22 @@ export interface OpeningPlan {
   readonly privateArguments: readonly string[];
 }
 
-/** @returns undefined if ctx doesn't know all of the hub's options, so a restart could lose a protection */
+/** @returns undefined if ctx doesn't know all of the hub's options, so a restart could fail */
 export async function planOpening(dataDir: string, { port }: HubFile, env: Env): Promise<OpeningPlan | undefined> {
   const saved = await readSavedStart(dataDir);
   if (saved === undefined || findMissingFlags(saved, env).length > 0) return undefined;
   // A cluster's nodes know each other by their addresses.
   if ([...Object.keys(saved.options), ...saved.not_saved].includes('--cluster-secret-file')) return undefined;
 
-  const wasOpen = (await readHubHistory(dataDir)).some(
-    (line) => line.event === 'hub_start' && !isLoopbackAddress(line.address),
-  );
-  const caution =
-    wasOpen && !hasProtections(saved)
-      ? ' If the hub used to run with approval, sign-in or TLS options, start it in a terminal with those instead.'
-      : '';
-
   return {
     explanation:
       `Opening the hub lets other machines on your network connect to port ${port}, even after a restart. Connections ` +
-      `are encrypted, and only users you let in can read entries, including those already shared.${caution}`,
+      `are encrypted, and only users you let in can read entries, including those already shared.`,
     port,
     openArguments: buildOpenArguments(dataDir, port, saved),
     privateArguments: buildStartArguments(dataDir, port, { ...saved.options, '--host': '127.0.0.1' }),
   };
 }
-
-const hasProtections = ({ options, not_saved }: SavedStart): boolean =>
-  [...Object.keys(options), ...not_saved].some(isProtection);
 
 /** @param saved undefined if the hub runs in the foreground, or its options are unknown */
 export function formatOpenAdvice(dataDir: string, port: number, saved: SavedStart | undefined): string {
@@ -100,11 +87,6 @@ export function formatOpenAdvice(dataDir: string, port: number, saved: SavedStar
     `then${condition}: ${shellCommand`ctx ${buildOpenArguments(dataDir, port, saved)}`}`
   );
 }
-
-/** Like {@link formatOpenAdvice}, for a hub that was open before, maybe with protections that ctx never saw. */
-export const formatReopenAdvice = (dataDir: string, port: number, saved: SavedStart | undefined): string =>
-  (saved !== undefined && hasProtections(saved) ? '' : 'If it had approval, sign-in or TLS options, add them again. ') +
-  formatOpenAdvice(dataDir, port, saved);
 
 const MAX_NAMES = 3;
 

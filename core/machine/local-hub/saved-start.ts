@@ -8,19 +8,28 @@ import { writeFileAtomic } from '../files/atomic-file';
 import { type Env, PRIVATE_FILE_MODE } from '../files/platform';
 import { readRegularFile } from '../files/regular-file';
 
-const fileSchema = z.object({
-  format: z.literal(1),
-  /** The version of ctx that started the hub. */
-  version: z.string(),
-  /** Identifies the data directory, so that a copy of it doesn't open to the network by itself. */
-  place: z.string(),
+export const savedOptionsSchema = z.object({
   /** The values of options, by flag. */
   options: z.record(z.string(), z.union([z.literal(true), z.string(), z.array(z.string()).readonly()])),
   /** The flags whose values were secret, meant for one start, or from the environment. */
   not_saved: z.array(z.string()).readonly(),
 });
 
-export type SavedStart = Readonly<Pick<z.infer<typeof fileSchema>, 'options' | 'not_saved'>>;
+const fileSchema = savedOptionsSchema.extend({
+  format: z.literal(1),
+  /** The version of ctx that started the hub. */
+  version: z.string(),
+  /** Identifies the data directory, so that a copy of it doesn't open to the network by itself. */
+  place: z.string(),
+});
+
+export type SavedStart = Readonly<z.infer<typeof savedOptionsSchema>>;
+
+/** The options of a start that {@link isProtection} accepts. */
+export interface Protections extends SavedStart {
+  /** Whether they are from another directory, as after a move or a restore. */
+  readonly isCopy: boolean;
+}
 
 export const savedStartPath = (dataDir: string): string => path.join(dataDir, 'hub.start.json');
 
@@ -28,7 +37,7 @@ export const savedStartPath = (dataDir: string): string => path.join(dataDir, 'h
  * Returns a value that differs between a directory and any copy of it. It leaves out the device number, which can
  * change at a reboot.
  */
-function identifyDirectory(dataDir: string): string {
+export function identifyDirectory(dataDir: string): string {
   const { ino, birthtimeNs, ctimeNs } = fs.statSync(dataDir, { bigint: true });
   // A file system without creation times may report the change time instead.
   return `${ino}:${birthtimeNs === ctimeNs ? 0 : birthtimeNs}:${fs.realpathSync.native(dataDir)}`;
@@ -67,7 +76,7 @@ export async function writeSavedStart(dataDir: string, version: string, start: S
     if ((await readRegularFile(file))?.bytes.toString('utf8') === text) return;
     await writeFileAtomic(file, text, { mode: PRIVATE_FILE_MODE, forceMode: true, lockHeld: true });
   } catch (error) {
-    // The previous options may lack a protection that this start added.
+    // The previous options may open the hub to more of the network than this start did.
     fs.rmSync(file, { force: true });
     throw error;
   }
@@ -85,7 +94,7 @@ export const ONE_TIME_FLAGS: readonly string[] = ['--new-key', '--peers'];
 export const isProtection = (flag: string): boolean =>
   /^--(?:approve-registrations|behind-proxy|max-auth-age|tls-.+|sso-.+)$/.test(flag);
 
-const selectsStorage = (flag: string): boolean => /^--(?:engine.*|secrets|cluster-secret-file)$/.test(flag);
+export const selectsStorage = (flag: string): boolean => /^--(?:engine.*|secrets|cluster-secret-file)$/.test(flag);
 
 export const flagToEnvName = (flag: string): string => `CTX_HUB_${flag.slice(2).toUpperCase().replaceAll('-', '_')}`;
 

@@ -176,6 +176,8 @@ const requestSchemas = [
     project: z.string(),
     client: z.string().optional(),
     client_id: z.string().optional(),
+    /** Proves that the admin token's holder is on the hub's machine. An address doesn't, because a tunnel can end there. */
+    control_token: z.string().optional(),
     repository: z
       .string()
       .regex(/^[0-9a-f]{16}$/)
@@ -215,6 +217,7 @@ const requestSchemas = [
     name: z.string(),
     machine: z.string().optional(),
     invited: z.literal(true).optional(),
+    keep_tokens: z.literal(true).optional(),
   }),
   /** Links a user to an account at the hub's OpenID provider, and creates the user if needed. */
   z.object({ ...envelopeFields('person_identity'), name: z.string(), subject: z.string() }),

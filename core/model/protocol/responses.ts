@@ -405,6 +405,8 @@ const responseSchemas = {
       removed: z.array(z.string()),
       /** Users who were invited by the removed user and still have access. */
       invited: z.array(z.string()),
+      /** The agent and repository tokens that the removed user created. They have ended, unless the request kept them. */
+      tokens: z.array(z.string()).optional(),
       ...unconfirmedFields(),
     }),
   /** `other_nodes` lists the addresses of unreachable nodes, whose audit lines are missing. */

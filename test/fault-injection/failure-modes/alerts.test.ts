@@ -180,6 +180,21 @@ const FAULTS: Readonly<Record<AlertName, { readonly impossible?: string | undefi
       },
     },
   ],
+  node_deleted: [
+    {
+      impossible: process.platform === 'win32' ? "Windows doesn't delete a running program" : undefined,
+      make: async (meet) => {
+        const node = path.join(tempDir('ctx-server'), 'node');
+        fs.copyFileSync(process.execPath, node);
+        const hub = await startHub({ wrap: ['sh', '-c', 'shift; exec "$0" "$@"', node] });
+        await meet(hub);
+        fs.renameSync(node, `${node}.old`);
+        const { code, stderr } = await hubCommand(hub.dataDir, 'mirror', newUpstream('shop').dir, '--dry-run');
+        assert.equal(code, 0, stderr);
+        return { hub, mend: () => fs.renameSync(`${node}.old`, node) };
+      },
+    },
+  ],
   search_index: [
     {
       make: async (meet) => {

@@ -643,7 +643,7 @@ export const mutants = [
   {
     name: "Git runs a repository's filters",
     tests: ['test/security/git-config-execution.test.ts'],
-    edits: [['buildNoFilterArgs', '(toDisablingArgs)', '(() => [])']],
+    edits: [['buildNoProgramArgs', 'DISABLING_SETTINGS[section] ?? []', '[]']],
   },
   {
     name: 'a guest can read more than the operator who invited them',

@@ -116,10 +116,25 @@ const SIGN_OUT_EDITS = [
   ['forgets sign-outs in a restore', 'collectEndedSessions', '[...stored, ...logged]', 'stored'],
 ];
 
+const PROTECTION_EDITS = [
+  ['a start drops a protection', 'keepProtections', 'applyOptions(command, kept);', ''],
+  ["keeps one provider's options for another", 'isReplaced', 'hasNewIssuer &&', 'false &&'],
+  ['a restore forgets the protections', 'applyRestore', 'plan.protections !== undefined', 'false'],
+];
+
 const toMutants = (rows, tests) => rows.map(([name, ...edit]) => ({ name: `sign-in: ${name}`, tests, edits: [edit] }));
 
 export const signInMutants = [
   ...toMutants(EDITS, TESTS),
   ...toMutants(BROWSER_EDITS, ['test/security/browser-sign-in.test.ts']),
+  ...toMutants(PROTECTION_EDITS, ['test/integration/hub/background-start.test.ts']),
+  ...toMutants(
+    [['takes a tunnel for the hub machine', 'Session.register', "?.credential === 'control'", " !== ''"]],
+    ['test/integration/cli/connection/sign-in-settings.test.ts'],
+  ),
+  ...toMutants(
+    [["keeps a removed user's tokens", 'PeopleAdmin.remove', 'request.keep_tokens !== true', 'false']],
+    ['test/security/user-management-single-node.test.ts'],
+  ),
   ...toMutants(SIGN_OUT_EDITS, ['test/security/sign-out.test.ts']),
 ];

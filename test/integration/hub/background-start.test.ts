@@ -5,6 +5,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { isProcessAlive } from '../../../core/machine/files/platform';
 import { readHubFile } from '../../../core/machine/local-hub/hub-file';
+import { findLastStart } from '../../../core/machine/local-hub/hub-history';
 import { findAdvice, followAdvice, hasPowerShell } from '../../support/advice';
 import { startHub } from '../../support/hub-process';
 import { newMachine } from '../../support/people';
@@ -58,7 +59,7 @@ describe('a background hub', () => {
     removeTempDirs();
   });
 
-  it('reopens after a crash with its port, protections and files, until other options replace them', async () => {
+  it('reopens after a crash with its port, protections and files, until other options replace the files', async () => {
     fs.writeFileSync(path.join(home, 'metrics.token'), 'm'.repeat(32));
     await startOpen(['--approve-registrations', '--metrics-token-file', 'metrics.token', '--new-key']);
     await hub(['invite', 'ada']);
@@ -69,7 +70,7 @@ describe('a background hub', () => {
     });
     assert.equal(code, 0, stderr);
     assert.equal(address(), `0.0.0.0:${port}`);
-    assert.match(stderr, /reusing.*--approve-registrations/);
+    assert.match(stderr, /keeping.*--approve-registrations/);
     assert.doesNotMatch(stderr, /--new-key/);
     const token = ['--token-file', path.join(dataDir, 'admin.token')];
     const stranger = newMachine();
@@ -81,8 +82,8 @@ describe('a background hub', () => {
     assert.equal(address(), `127.0.0.1:${port}`, 'the environment wins');
     assert.doesNotMatch(savedText(), /127\.0\.0\.1/);
     await hub(['stop']);
-    assert.match((await startOpen()).stderr, /without --approve-registrations/);
-    assert.doesNotMatch(savedText(), /approve|metrics/);
+    assert.match((await startOpen()).stderr, /keeping.*--approve-registrations/);
+    assert.doesNotMatch(savedText(), /metrics/);
   });
 
   it('stays private if no one was invited, and gives advice that stops it', async () => {
@@ -124,7 +125,8 @@ describe('a background hub', () => {
     await startOpen([...signIn, '--sso-desktop-secret', 'hunter2'], env);
     await hub(['invite', 'ada']);
     await hub(['stop']);
-    assert.doesNotMatch(savedText().replace(/"place".*/, ''), /hunter2|"4321"/);
+    for (const name of ['hub.start.json', 'protections.json'])
+      assert.doesNotMatch(fs.readFileSync(path.join(dataDir, name), 'utf8').replace(/"place".*/, ''), /hunter2|"4321"/);
     for (const [partialEnv, missing] of [
       [env, /CTX_HUB_SSO_DESKTOP_SECRET/],
       [{ CTX_HUB_SSO_DESKTOP_SECRET: 'hunter2', CTX_HUB_APPROVE_REGISTRATIONS: '0' }, /CTX_HUB_APPROVE_REGISTRATIONS/],
@@ -161,45 +163,75 @@ describe('a background hub', () => {
     assert.equal(address(), `127.0.0.1:${port}`);
   });
 
-  it('keeps approval and sign-in in a copy, and names every protection that a start loses', async () => {
-    const signIn = ['--sso-issuer', 'https://127.0.0.1:1', '--sso-client-id', 'ctx', '--sso-require', 'team=a'];
-    const copy = (from: string): void => {
-      dataDir = path.join(tempDir('ctx-server'), 'data');
-      fs.mkdirSync(dataDir, { mode: 0o700 });
-      copyWithModes(from, dataDir);
-    };
-    const startAndStop = async (...flags: readonly string[]) => {
-      const { stderr } = await start(['--host', '127.0.0.1', '--port', port, ...flags]);
-      await hub(['stop']);
-      const { options } = JSON.parse(savedText()) as { options: object };
-      return { lost: /runs without (.*)\. /.exec(stderr)?.[1], kept: Object.keys(options).slice(0, -2).sort() };
-    };
-    const limit = ['--publish-rate', '2'];
-    await start(['--port', port, '--approve-registrations', '--behind-proxy', '127.0.0.1', ...limit, ...signIn]);
+  const SIGN_IN = ['--sso-issuer', 'https://127.0.0.1:1', '--sso-client-id', 'ctx'];
+  /** Starts the hub in the foreground, and returns the protections that it has logged. */
+  async function runWith(...args: readonly string[]): Promise<string> {
+    await (await startHub({ dataDir, args })).stop();
+    return readLoggedProtections();
+  }
+  const readLoggedProtections = async (): Promise<string> =>
+    ((await findLastStart(dataDir))?.protections ?? '').replaceAll('--', '').split(' ').sort().join(' ');
+
+  it('keeps its protections in every start, until one is replaced or turned off by name', async () => {
+    await start(['--port', port, '--approve-registrations', ...SIGN_IN, '--sso-allow-everyone', '--sso-required']);
+    await hub(['stop']);
+    const signIn = 'sso-client-id sso-issuer';
+    for (const [args, expected] of [
+      [['--publish-rate', '2', '--sso-issuer', ''], `approve-registrations sso-allow-everyone ${signIn} sso-required`],
+      [['--sso-require', 'team=a'], `approve-registrations ${signIn} sso-require sso-required`],
+      [
+        ['--sso-require', 'team=b', '--sso-require-any', 'x=y'],
+        `approve-registrations ${signIn} sso-require sso-require-any sso-required`,
+      ],
+      [
+        ['--sso-require', 'team=c', '--without', '--Approve-Registrations'],
+        `${signIn} sso-require sso-require-any sso-required`,
+      ],
+      [['--without', 'sso-require'], `${signIn} sso-require-any sso-required`],
+    ] as const)
+      assert.equal(await runWith(...args), expected, args.join(' '));
+
+    const otherProvider = ['--sso-issuer', 'https://127.0.0.1:2', '--sso-client-id', 'ctx'];
+    assert.match((await tryHub(['start', '--daemon', ...otherProvider])).stderr, /Say who may sign in/);
+    assert.match((await tryHub(['start', '--daemon', '--without', 'host'])).stderr, /takes a protection/);
+    assert.equal(await runWith('--without', 'sso'), '');
+    assert.equal(await runWith(), '');
+  });
+
+  it('keeps approval and sign-in in a copy and after a restore, and names the protections that those lose', async () => {
+    const flags = ['--approve-registrations', '--behind-proxy', '127.0.0.1', ...SIGN_IN, '--sso-require', 'team=a'];
+    await start(['--port', port, '--publish-rate', '2', ...flags]);
     await hub(['backup', 'backup']);
     await hub(['stop']);
+    const portable = 'approve-registrations sso-client-id sso-issuer sso-require';
+
     const original = dataDir;
-    copy(original);
-    assert.deepEqual(await startAndStop(), {
-      lost: '--behind-proxy',
-      kept: ['--approve-registrations', '--sso-client-id', '--sso-issuer', '--sso-require'],
-    });
-    copy(original);
-    assert.match((await start(['--port', port])).stderr, /also had these options.*: --publish-rate 2\n/);
+    dataDir = path.join(tempDir('ctx-server'), 'data');
+    fs.mkdirSync(dataDir, { mode: 0o700 });
+    copyWithModes(original, dataDir);
+    const { stderr } = await start(['--port', port]);
+    assert.match(stderr, /also had these options.*: --publish-rate 2\n[^]*runs without --behind-proxy\./);
+    assert.equal(await readLoggedProtections(), portable);
     await hub(['stop']);
-    copy(original);
-    const newSignIn = [...signIn.slice(0, 4), '--sso-allow-everyone', '--sso-desktop-secret', 'public'];
-    assert.equal((await startAndStop(...newSignIn)).lost, '--behind-proxy, --sso-require');
-    copy(dataDir);
-    const withoutSecret = await startAndStop();
-    assert.deepEqual(withoutSecret.kept, ['--approve-registrations']);
-    assert.match(withoutSecret.lost ?? '', /--sso-issuer.*--sso-desktop-secret/);
 
     dataDir = path.join(tempDir('ctx-server'), 'data');
-    assert.match((await hub(['restore', 'backup', '--yes'])).stderr, /--approve-registrations.*--sso-require/);
-    await (await startHub({ dataDir, args: ['--approve-registrations'] })).stop();
-    assert.equal((await startAndStop()).lost, '--approve-registrations');
-    assert.equal((await startAndStop()).lost, undefined);
+    await hub(['restore', 'backup', '--yes']);
+    assert.equal(await runWith(), portable);
+    await runWith('--sso-required');
+    await hub(['restore', 'backup', '--yes']);
+    assert.equal(await runWith(), `${portable} sso-required`, "the hub's own are newer");
+  });
+
+  it('keeps the protections that only its audit log names, or refuses to start without their values', async () => {
+    await runWith('--approve-registrations', '--behind-proxy', '127.0.0.1');
+    fs.rmSync(path.join(dataDir, 'protections.json'));
+    const { code, stderr } = await tryHub(['start', '--daemon', '--port', port]);
+    assert.match(stderr, /last ran with --behind-proxy.*--without behind-proxy/s);
+    assert.equal(code, 78);
+    assert.equal(await runWith('--behind-proxy', '127.0.0.1'), 'approve-registrations behind-proxy');
+
+    fs.writeFileSync(path.join(dataDir, 'protections.json'), '{');
+    assert.match((await tryHub(['start', '--daemon', '--port', port])).stderr, /protections\.json is corrupt/);
   });
 
   it("warns about a recorded backup that doesn't show its hub's protections", async () => {
@@ -241,13 +273,14 @@ describe('a background hub', () => {
     const doctor = await runCommand(['doctor'], at({ CTX_HUB_DATA_DIR: dataDir }));
     for (const output of [started.stderr, status.stdout, doctor.stdout]) {
       assert.match(output, /ada can't reach it/);
-      assert.match(findAdvice(output, 'ctx hub start'), /--approve-registrations/);
+      assert.match(findAdvice(output, 'ctx hub start'), /--host 0\.0\.0\.0/);
     }
     assert.equal(status.code, 1);
     assert.notEqual((await ada.run('shop', 'sync')).code, 0);
     await followAdvice(status.stdout, 'ctx hub stop', at());
     await followAdvice(status.stdout, 'ctx hub start', at());
     assert.equal((await ada.run('shop', 'sync')).code, 0);
+    assert.equal(await readLoggedProtections(), 'approve-registrations');
 
     await hub(['stop']);
     await start(['--port', port, '--behind-proxy', '127.0.0.1']);
@@ -277,7 +310,7 @@ describe('a background hub', () => {
     const { code, stdout } = await accepted.finished;
     assert.equal(code, 0, stdout);
     assert.equal(address(), `0.0.0.0:${port}`);
-    assert.match(savedText(), /--approve-registrations/);
+    assert.equal(await readLoggedProtections(), 'approve-registrations');
     assert.ok(fs.existsSync(path.join(shop, '.context/entries/README.md')));
     await followAdvice(stdout, 'ctx join', { cwd: home, env: newMachine().env });
 

@@ -10,6 +10,8 @@ import { expectHealthy } from '../../support/hub-health';
 import { registerClient, startHub, type HubProcess } from '../../support/hub-process';
 import { ctx, removeTempDirs, tempDir, until, userEnv, type Finished } from '../../support/processes';
 import { rawSession } from '../../support/raw-session';
+import { runCommand } from '../../support/run-command';
+import { hasTerminal, startOnTerminal } from '../../support/terminal';
 
 interface HubFile {
   readonly pid: number;
@@ -39,7 +41,7 @@ describe('hub: lifecycle', () => {
     assert.match(lines[0] ?? '', /^ctx hub listening on 127\.0\.0\.1:\d+$/);
     assert.equal(lines[1], `Data directory: ${dataDir}`);
     const token = fs.readFileSync(path.join(dataDir, 'admin.token'), 'utf8').trim();
-    assert.equal(lines[2], `Admin token (shown once, saved in ${path.join(dataDir, 'admin.token')}): ${token}`);
+    assert.equal(lines[2], `Admin token: saved in ${path.join(dataDir, 'admin.token')}`);
     const { pid, address } = hubFile();
     assert.equal(lines[0], `ctx hub listening on ${address}`);
     const session = await openSession({ address, token });
@@ -68,10 +70,29 @@ describe('hub: lifecycle', () => {
     assert.ok(!fs.existsSync(path.join(dataDir, 'hub.lock')));
   });
 
-  it('shows the admin token only on the first start, and creates a new one if its file is deleted (FM-40)', async () => {
-    const start = (): Promise<Finished> => hub('start', '--daemon', '--port', '0', '--data-dir', dataDir);
+  it('never writes the admin token to a pipe, and ctx init shows it nowhere', async () => {
+    assert.doesNotMatch(
+      (await hub('start', '--daemon', '--port', '0', '--json', '--data-dir', dataDir)).stdout,
+      /ctx_adm_/,
+    );
+    await hub('stop', '--data-dir', dataDir);
+    fs.rmSync(path.join(dataDir, 'admin.token'));
+    const cwd = tempDir('ctx-owner');
+    const options = { cwd, env: userEnv(cwd, { CTX_HUB_DATA_DIR: dataDir, CTX_HUB_PORT: '0' }) };
+    const args = ['init', 'shop', '--share', '--no-input'];
+    const { stdout } = await (hasTerminal ? startOnTerminal(args, options).finished : runCommand(args, options));
+    assert.match(stdout, /Admin token: saved in/);
+    assert.doesNotMatch(stdout, /ctx_adm_/);
+  });
+
+  it('shows a terminal the admin token only on the first start, and creates a new one if its file is deleted (FM-40; skipped without script)', async function () {
+    if (!hasTerminal) this.skip();
+    const cwd = tempDir('ctx-owner');
+    const start = (): Promise<Finished> =>
+      startOnTerminal(['hub', 'start', '--daemon', '--port', '0', '--data-dir', dataDir], { cwd, env: userEnv(cwd) })
+        .finished;
     const file = path.join(dataDir, 'admin.token');
-    const token = (text: string): string | undefined => /: (ctx_adm_\S+)$/m.exec(text)?.[1];
+    const token = (text: string): string | undefined => /: (ctx_adm_\S+)\r?$/m.exec(text)?.[1];
     const first = token((await start()).stdout);
     const client = await registerClient({ address: hubFile().address, adminToken: first ?? '' }, 'alpha');
     await hub('stop', '--data-dir', dataDir);

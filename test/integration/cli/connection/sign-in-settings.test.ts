@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { on } from 'node:events';
+import fs from 'node:fs';
 import path from 'node:path';
 import { WebSocket } from 'ws';
 import { SUBPROTOCOL } from '../../../../core/model/protocol/responses';
@@ -138,7 +139,14 @@ describe('the settings for single sign-on', () => {
     const refusal = /This hub requires single sign-on\. To join it, run: ctx join /;
     assert.match((await newMachine().run('.', 'join', invitation)).stderr, refusal);
     assert.match((await operate('invite', 'brian')).stderr, refusal);
-    await registerClient(hub, 'local');
+    // A tunnel that ends on the hub's machine looks just like these requests.
+    await assert.rejects(registerClient(hub, 'tunneled'), refusal);
+    const copy = path.join(tempDir('ctx-copy'), 'admin.token');
+    fs.writeFileSync(copy, hub.adminToken);
+    const register = (folder: string, file: string) =>
+      newMachine().run(folder, 'connection', 'register', hub.address, '--token-file', file);
+    assert.match((await register('tunneled', copy)).stderr, refusal);
+    succeeded(await register('local', path.join(dataDir, 'admin.token')));
     succeeded(await ken.run('shop', 'init', '--share'));
     succeeded(await joinByPasting(hub, newMachine().env, 'ada'));
     const { stdout } = succeeded(await operate('people'));

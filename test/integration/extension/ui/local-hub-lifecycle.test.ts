@@ -3,10 +3,13 @@
  */
 
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { isProcessAlive } from '../../../../core/machine/files/platform';
-import { ctx, until, userEnv } from '../../../support/processes';
+import { readHubFile } from '../../../../core/machine/local-hub/hub-file';
+import { saveStartedHub } from '../../../../extension/hub/bundle-copy';
+import { CTX, ctx, until, userEnv } from '../../../support/processes';
 import { story } from '../../../support/story';
 import { Driver } from '../support/driver';
 import { makeProject } from '../support/fixture';
@@ -86,6 +89,28 @@ story('the local hub lifecycle', function () {
       START_DEADLINE_MS,
     );
     assert.equal(hub.port, gone.port);
+    await window.connected();
+  });
+
+  it('restarts its own hub once an update has deleted the Node.js that runs it', async () => {
+    await closeWindow();
+    const gone = killHub(bench.home);
+    await until('it is dead', () => !isProcessAlive(gone.pid));
+    const node = path.join(bench.dir, 'node-before-update');
+    fs.copyFileSync(process.execPath, node);
+    execFileSync(node, [CTX, 'hub', 'start', '--daemon'], { env: userEnv(bench.home) });
+    const stale = readHub(bench.home) ?? assert.fail('no hub runs');
+    const dataDir = hubDataDir(bench.home);
+    await saveStartedHub(path.dirname(dataDir), { dataDir, nonce: readHubFile(dataDir)?.nonce ?? '' });
+    fs.rmSync(node);
+
+    const window = await open();
+    const hub = await until(
+      'it has restarted',
+      () => [readHub(bench.home)].find((candidate) => candidate !== undefined && candidate.pid !== stale.pid),
+      START_DEADLINE_MS,
+    );
+    assert.equal(hub.port, stale.port);
     await window.connected();
   });
 
