@@ -83,7 +83,7 @@ const createCorruptionErrorFactory =
 export function decodeClients(file: string, bytes: Uint8Array) {
   const createCorruptionError = createCorruptionErrorFactory(file);
   const value = parseJsonFile(bytes, createCorruptionError);
-  requireFormat(file, value);
+  requireFormat(file, value, FORMAT);
   const parseResult = fileSchema.safeParse(value);
   if (!parseResult.success) throw createCorruptionError(describeSchemaError(parseResult.error));
 

@@ -16,15 +16,15 @@ export const DATA_FORMAT = 3;
 export const OLDEST_DATA_FORMAT = 2;
 
 /** @throws HubError `unsupported_version` if this version can't open the file's format */
-export function requireFormat(file: string, value: unknown): void {
+export function requireFormat(file: string, value: unknown, newestFormat: number): void {
   const format = z.looseObject({ format: z.number() }).safeParse(value).data?.format;
-  if (format === undefined || (format >= OLDEST_DATA_FORMAT && format <= DATA_FORMAT)) return;
+  if (format === undefined || (format >= OLDEST_DATA_FORMAT && format <= newestFormat)) return;
   const importCommand = `ctx hub import ${shellQuote(path.join(path.dirname(file), 'entries.jsonl'))}`;
   const [writer, advice] =
-    format > DATA_FORMAT
+    format > newestFormat
       ? ['a newer hub', 'Upgrade ctx.']
       : ['a preview of ctx Hub', `Start the hub with a new --data-dir and import the entries: ${importCommand}`];
-  const problem = `${file} was written by ${writer} (format ${format}; this version reads ${DATA_FORMAT})`;
+  const problem = `${file} was written by ${writer} (format ${format}; this version reads ${newestFormat})`;
   throw new HubError('unsupported_version', `${problem}. ${advice}`);
 }
 
@@ -75,7 +75,7 @@ export async function readMeta(disk: Disk, files: DataFiles): Promise<MetaFile |
   const createMetaError = (problem: string, cause?: unknown): RepairableError =>
     new RepairableError(`${files.meta} is ${problem}. Run:`, 'rebuild-meta', files, cause);
   const value = parseJsonFile(bytes, (reason, cause) => createMetaError(`not valid JSON (${reason})`, cause));
-  requireFormat(files.meta, value);
+  requireFormat(files.meta, value, DATA_FORMAT);
   const parseResult = metaSchema.safeParse(value);
   if (!parseResult.success) throw createMetaError(`corrupt: ${describeSchemaError(parseResult.error)}`);
   const { checksum, ...fields } = value as Record<string, unknown>;

@@ -150,14 +150,20 @@ describe('FM-26: mismatched files', () => {
   });
 
   it('rejects other formats, and explains how to migrate entries from an older one', async () => {
-    for (const name of ['meta.json', 'clients.json']) {
+    for (const [name, newest] of [
+      ['meta.json', 3],
+      ['clients.json', 2],
+    ] as const) {
       const dataDir = await filledData(1);
       const file = path.join(dataDir, name);
       const clients = '{"format": 2, "version": 1, "clients": []}\n';
       if (name === 'clients.json') fs.writeFileSync(file, clients, { mode: 0o600 });
       for (const [format, says] of [
-        [3, 'a newer hub \\(format 3; this version reads 2\\)\\. Upgrade ctx\\.'],
-        [1, 'a preview of ctx Hub \\(format 1; this version reads 2\\)\\. .*ctx hub import \\S+entries\\.jsonl'],
+        [newest + 1, `a newer hub \\(format ${newest + 1}; this version reads ${newest}\\)\\. Upgrade ctx\\.`],
+        [
+          1,
+          `a preview of ctx Hub \\(format 1; this version reads ${newest}\\)\\. .*ctx hub import \\S+entries\\.jsonl`,
+        ],
       ] as const) {
         fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace(/"format": \d/, `"format": ${format}`));
         const { code, stderr } = await refusedStart(dataDir);
