@@ -53,6 +53,7 @@ describe('the frozen readers', () => {
         'core/stored-forms/imported-forms.ts',
         'core/stored-forms/legacy-input.ts',
         'core/stored-forms/record-readings.ts',
+        'core/stored-forms/rule-settings-block.ts',
         'core/stored-forms/shares/legacy-text.ts',
         'core/stored-forms/shares/overshared-text.ts',
         'core/stored-forms/status-menus.ts',
