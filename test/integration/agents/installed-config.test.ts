@@ -174,6 +174,16 @@ describe('the configuration written by ctx agent --install (needs a POSIX shell)
     assert.match(await doctor(withoutStopHook), /^WARN {2}agents +agents run an older ctx/m);
   });
 
+  it("gets Cursor's hooks on doctor's advice, if a recorded setup lacks one", async () => {
+    const own = (await Recording.unpack('cursor-setup')).openProject('ada', 'shop');
+    own.env['PATH'] = folderOf({ ctx: CTX, node: process.execPath });
+    assert.match((await own.ctx(['doctor'])).stdout, /Cursor: hooks are missing or out of date/);
+    succeeded(await own.ctx(['agent', 'install']));
+    const hooks = fs.readFileSync(path.join(own.dir, '.cursor/hooks.json'), 'utf8');
+    assert.equal(hooks.match(/"ctx agent --hook/g)?.length, 2);
+    assert.match((await own.ctx(['doctor'])).stdout, /^ok +agents/m);
+  });
+
   it("is completed for VS Code's chat on doctor's advice, and removed with the files that Copilot shares", async () => {
     const own = await newProject('web');
     const env = { ...own.env, PATH: folderOf({ ctx: CTX, node: process.execPath }) };

@@ -90,7 +90,7 @@ story('updating the extension', function () {
     assert.equal(runShell('ctx list decision').match(/Decision (?:one|two)/g)?.length, 2);
   });
 
-  it("runs the agents' server and hooks, and adds Cursor's if they are missing", async () => {
+  it("runs the agents' server and hooks", async () => {
     const { dir, env } = getProject();
     const agent = await startAgent({ dir, env }, '2025-11-25', { command: ['ctx'] });
     const found = await agent.call('search_team_knowledge', { query: 'prices' }).finally(() => agent.close());
@@ -100,9 +100,6 @@ story('updating the extension', function () {
     fs.writeFileSync(path.join(dir, 'a.js'), 'console.log(1);\n');
     const stopHook = readHooks('.claude/settings.json').find((command) => command.includes('--stop')) ?? '';
     assert.match(runShell(stopHook), /Use the logger/);
-    fs.rmSync(path.join(dir, '.cursor/hooks.json'));
-    assert.match(runShell('ctx doctor'), /Cursor: hooks are missing or out of date/);
-    runShell('ctx agent install');
     assert.equal(readHooks('.cursor/hooks.json').length, 2);
     assert.match(runShell('ctx doctor'), /^ok +agents/m);
   });
