@@ -2,18 +2,15 @@
 
 import path from 'node:path';
 import type { ProgramIo } from '../../core/base/program-io';
-import type { EntryUpdate, Question, Step, StepResult, Verdict } from '../../core/client/operations/change';
+import type { EntryUpdate, StepResult, Verdict } from '../../core/client/operations/change';
 import { createPrompter } from '../../core/machine/terminal/prompts';
 import { chooseWording } from '../../core/model/entry/wording';
 import { capitalize } from '../../core/model/fields/labels';
-import { createNoticePrinter, type JsonFlag, printResult, sanitizeLine, sanitizeTitle } from '../common/output';
+import { type JsonFlag, printResult, sanitizeLine } from '../common/output';
 import { offerToRestore } from '../common/restore-offer';
 import type { CommandContext } from './command-context';
 import { openCurrentCheckout, requireOwnId, requireReference } from './own-item';
 import { describeOutcome, reportHeld, reportRejections } from './share-report';
-
-const hasSentEdits = ({ question, outcome }: StepResult): boolean =>
-  question === 'unshared edits' && outcome !== undefined && outcome.kind !== 'refused';
 
 function getVerdictLabel(verdict: Verdict, io: ProgramIo): string {
   if (verdict.kind === 'confirm') return 'Confirmed';
@@ -24,11 +21,7 @@ function formatStep(label: string, step: StepResult, io: ProgramIo): string {
   const { title, location, outcome, clearsFlag } = step;
   const place =
     location === undefined ? '' : ` (${sanitizeLine(`${path.relative(io.cwd, location.file)}:${location.line}`)})`;
-  const remarks = [
-    describeOutcome(outcome),
-    hasSentEdits(step) ? " It includes your earlier edits, which weren't shared yet." : '',
-    clearsFlag === undefined ? '' : ' The flag is cleared.',
-  ];
+  const remarks = [describeOutcome(outcome), clearsFlag === undefined ? '' : ' The flag is cleared.'];
   return `${label}: ${sanitizeLine(title)}${place}.${remarks.join('')}\n`;
 }
 
@@ -63,22 +56,12 @@ export async function applyVerdicts(
   }
 
   const prompter = createPrompter(flags, io);
-  const ask = (question: Question, { title }: Step) =>
-    question === 'unshared edits'
-      ? prompter?.confirm(`"${sanitizeTitle(title)}" has edits that you haven't shared. Share them too?`)
-      : undefined;
-  const result = await checkout.change({ kind: 'update', updates }, { ask });
+  const result = await checkout.change({ kind: 'update', updates });
 
   context.exit.code = reportRejections(result.outcomes, io);
   reportHeld(result, io);
   const text = result.steps.map((step) => formatStep(getVerdictLabel(verdict, io), step, io)).join('');
   printResult(flags, io, 'reviewed', { entries: result.steps.map(toJson) }, text);
-  // The text output mentions the earlier edits in each entry's line. JSON has no field for them, so warn instead.
-  if (flags.json === true) {
-    for (const { title } of result.steps.filter(hasSentEdits)) {
-      createNoticePrinter(io)(`The change to "${title}" includes your earlier edits, which weren't shared yet.`);
-    }
-  }
 
   if (retirement === undefined || replacement !== undefined) return;
   for (const { id, outcome, held } of result.steps) {

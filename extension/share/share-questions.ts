@@ -23,7 +23,6 @@ const DONT_SHARE_ACTION = createDeclineAction("Don't Share");
 
 /** Puts one of a plan's questions to the user. */
 export function confirmStep(project: Project, question: Question, step: Step, isOneOfMany = false): Promise<boolean> {
-  const name = `"${toPlainTitle(step.title)}"`;
   switch (question) {
     case 'secret':
       return confirmSecret(step, isOneOfMany);
@@ -36,13 +35,6 @@ export function confirmStep(project: Project, question: Question, step: Step, is
       );
     case 'overwrite':
       return confirmOverwrite(project, step);
-    case 'unshared edits':
-      return confirmRisk(
-        `${name} has edits that you haven't shared.`,
-        'Sharing this change shares them too.',
-        createShowAction(step),
-        'Share',
-      );
   }
 }
 

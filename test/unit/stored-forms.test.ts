@@ -54,6 +54,7 @@ describe('the frozen readers', () => {
         'core/stored-forms/legacy-input.ts',
         'core/stored-forms/record-readings.ts',
         'core/stored-forms/rule-settings-block.ts',
+        'core/stored-forms/shares/commented-rule.ts',
         'core/stored-forms/shares/legacy-text.ts',
         'core/stored-forms/shares/overshared-text.ts',
         'core/stored-forms/status-menus.ts',
@@ -105,7 +106,20 @@ describe('the frozen readers', () => {
     assert.deepEqual(parseContext('decision', text).entries.map(getTextForms), [
       {
         content: 'New\n\n**Replaces**: (a)',
-        legacyContent: 'New\n\n**Replaces**: (a) "Old"\n\n<!--\n## [2026-01-01] Hidden\n\nText.\n-->',
+        legacyContents: ['New\n\n**Replaces**: (a) "Old"\n\n<!--\n## [2026-01-01] Hidden\n\nText.\n-->'],
+      },
+    ]);
+  });
+
+  it("keep a shared entry's form with its comments", () => {
+    const text = '## [2026-01-02] New\n\n**Replaces**: (a) "Old"\n\n<!-- Why? -->\n\nText. <!-- Sure? -->\n';
+    assert.deepEqual(parseContext('decision', text).entries.map(getTextForms), [
+      {
+        content: 'New\n\n**Replaces**: (a)\n\nText.',
+        legacyContents: [
+          'New\n\n**Replaces**: (a) "Old"\n\n<!-- Why? -->\n\nText. <!-- Sure? -->',
+          'New\n\n**Replaces**: (a)\n\n<!-- Why? -->\n\nText. <!-- Sure? -->',
+        ],
       },
     ]);
   });

@@ -137,12 +137,12 @@ async function readTexts(
     for (const [position, { commit, fileText }] of (await readFileVersions(root, batchInput)).entries()) {
       for (const entry of parseContext(type, fileText).entries) {
         const id = getLocalId(entry, project);
-        const { content, legacyContent } = getTextForms(entry);
+        const { content, legacyContents } = getTextForms(entry);
         const textHistory = historiesById.get(id) ?? { commits: [], title: entry.title, content };
         const newerCommit = textHistory.commits.at(-1);
         // Most commits don't change a given entry, so reuse one copy of its text.
         const text = newerCommit?.content === content ? newerCommit : { content, sha256: sha256Hex(content) };
-        textHistory.commits.push({ ...text, legacyContent, commit, position });
+        textHistory.commits.push({ ...text, legacyContents, commit, position });
         historiesById.set(id, textHistory);
       }
     }

@@ -20,7 +20,7 @@ export interface IndexedEntry extends Omit<FileEntry, 'content'>, Pick<EntryView
   readonly isIdDerived?: true | undefined;
   /** The hash of the text that would be shared. */
   readonly sha256: string;
-  /** The hash of its legacy form, if it has one (see `TextForms`). That text may quote a retracted entry. */
+  /** The hash of its oldest legacy form, if it has one (see `TextForms`). That text may quote a retracted entry. */
   readonly legacySha256?: string | undefined;
   /** The length of the text, in characters. */
   readonly length: number;
@@ -95,7 +95,7 @@ function indexEntries(source: ParsedFile, project: string, knownEntries: readonl
       sha256: sha256Hex(forms.content),
       length: content.length,
       readText: () => content,
-      legacySha256: forms.legacyContent === undefined ? undefined : sha256Hex(forms.legacyContent),
+      legacySha256: forms.legacyContents?.map(sha256Hex)[0],
       isIdDerived: entry.id === undefined || undefined,
       mayReplace: content.includes(REPLACES_MARKER) || undefined,
       declaredStage: 'current',

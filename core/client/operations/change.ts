@@ -166,8 +166,8 @@ export type Change<K extends ChangeKind = ChangeKind> = { [P in K]: { readonly k
 export interface Policy extends LookupPolicy {
   /** Whether finishing or reopening a task is shared at once. */
   readonly sharesTaskState: boolean;
-  /** Whether confirming or retiring an entry also sends its unshared edits, unless the user objects. */
-  readonly sendsEditsWithVerdict: boolean;
+  /** Whether readers learn that an entry with unshared edits was confirmed or retired. They never get the edits. */
+  readonly appliesVerdictToSharedText: boolean;
   /** Whether an entry that isn't in the files can be retired, or kept, which also puts a draft into effect. */
   readonly decidesWithoutFile: boolean;
 }
@@ -175,13 +175,13 @@ export interface Policy extends LookupPolicy {
 export const PERSON_POLICY: Policy = {
   requiresFullId: false,
   sharesTaskState: false,
-  sendsEditsWithVerdict: true,
+  appliesVerdictToSharedText: true,
   decidesWithoutFile: true,
 };
 export const AGENT_POLICY: Policy = {
   requiresFullId: true,
   sharesTaskState: true,
-  sendsEditsWithVerdict: false,
+  appliesVerdictToSharedText: false,
   decidesWithoutFile: false,
 };
 
@@ -196,9 +196,9 @@ export const toError = ({ code, problem, ...options }: Refusal): HubError => new
 
 /**
  * What the user has to agree to before a version is sent: overwriting a newer version, sharing a retracted entry again,
- * sending an earlier edit along with this change, or sending what looks like a secret.
+ * or sending what looks like a secret.
  */
-export type Question = 'overwrite' | 'reshare' | 'unshared edits' | 'secret';
+export type Question = 'overwrite' | 'reshare' | 'secret';
 
 /** The new text of a decision record's file. */
 export interface RecordEdit {

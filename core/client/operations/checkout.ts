@@ -16,7 +16,7 @@
  *    teammates' versions.
  * 3. Files are written first, and a version is in the outbox before it is sent, so an unreachable hub loses nothing.
  * 4. A change queues only itself, because an earlier edit in the same file may be private, and retracted text must not
- *    return. `share-rules.ts` and `Policy` say when such an edit goes along.
+ *    return. See `share-rules.ts`.
  * 5. A retirement isn't sent without the entry that replaces it, or readers would be left with neither.
  *
  * Modules are loaded on demand, because most commands need neither the rule engine nor a connection.

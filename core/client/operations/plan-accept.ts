@@ -199,7 +199,11 @@ async function planRecordSteps(
   const { listReplacedEntryIds, planRecordAcceptance } = await import('./plan-record-status');
   const verdict = { kind: 'retire', by: { id: item.id } } as const;
   const updates = (await listReplacedEntryIds(loaded, record)).map((id) => ({ id, verdict }));
-  const { steps: retirements } = await planUpdates(loaded, { updates }, { ...policy, sendsEditsWithVerdict: false });
+  const { steps: retirements } = await planUpdates(
+    loaded,
+    { updates },
+    { ...policy, appliesVerdictToSharedText: false },
+  );
   const steps = [
     ...(await planRecordAcceptance(loaded, item, record)),
     ...retirements.map((step) => ({ ...step, awaitedId: item.id })),
@@ -244,7 +248,7 @@ async function planEntrySteps(
   const { steps } = await planUpdates(
     loaded,
     { updates: [...acceptance, ...retirements] },
-    { ...policy, sendsEditsWithVerdict: false },
+    { ...policy, appliesVerdictToSharedText: false },
   );
   assertNoRefusal(steps);
 

@@ -45,7 +45,7 @@ export interface MergePlan extends Plan {
 }
 
 function buildNextVersion(item: ProjectItem, content = item.content ?? ''): PublishedEntry {
-  const version = buildVersion({ ...item, content, legacyContent: undefined }, new Date());
+  const version = buildVersion({ ...item, content, legacyContents: undefined }, new Date());
   return { ...version, meta: { ...version.meta, tool: JOB_TOOL } };
 }
 

@@ -9,6 +9,7 @@ import fs from 'node:fs';
 import { v7 as uuid } from 'uuid';
 import { HubError } from '../../base/errors';
 import { isBlankRecord } from '../../documents/records/writing/outline';
+import { removeEntryComments } from '../../model/context-files/comments';
 import { checkPublishedEntry, normalizeContent } from '../../model/entry/entry';
 import { getEntryKind } from '../../model/entry/entry-kind';
 import { isRuleEntryId } from '../../model/entry/rule-id';
@@ -126,7 +127,7 @@ async function addRetirements(loaded: LoadedProject, steps: readonly Step[], pol
 
   const { planUpdates } = await import('./plan-update');
   const sentIds = new Set(stepsById.keys());
-  const updatePlan = await planUpdates(loaded, { updates, sentIds }, { ...policy, sendsEditsWithVerdict: false });
+  const updatePlan = await planUpdates(loaded, { updates, sentIds }, { ...policy, appliesVerdictToSharedText: false });
   for (const [index, retirement] of updatePlan.steps.entries()) {
     const { id, edit, contents } = retirement;
     const verdict = updates[index]?.verdict;
@@ -138,7 +139,7 @@ async function addRetirements(loaded: LoadedProject, steps: readonly Step[], pol
     }
     // The retired entry's whole text was to be sent anyway, and now says that the entry is superseded.
     const item = await loaded.requireItem(id);
-    const retiredText = { ...item, content: contents.after, legacyContent: undefined };
+    const retiredText = { ...item, content: contents.after, legacyContents: undefined };
     const version = buildVersion(retiredText, new Date());
     stepsById.set(id, { ...plannedStep, edit, contents, awaitedId, version });
   }
@@ -252,7 +253,7 @@ const isAddition = (item: ProjectItem): boolean =>
   !item.hasUnsharedEdit && isNewAndCurrent(item) && item.isLocalGuideline !== true;
 
 export function planPublication({ type, content }: Change<'publish'>): Plan {
-  const text = { id: uuid(), type, content: normalizeContent(content), versions: [] };
+  const text = { id: uuid(), type, content: removeEntryComments(normalizeContent(content)), versions: [] };
   const version = { ...buildVersion(text, new Date()), meta: { via: VIA_NO_FILE } };
   checkPublishedEntry(version);
   return { steps: [toVersionStep(version)] };

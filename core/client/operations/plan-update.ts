@@ -116,7 +116,7 @@ async function planInFile(
       item,
       after,
       fields: names,
-      sendsEdits: policy.sendsEditsWithVerdict && verdict !== undefined,
+      values: policy.appliesVerdictToSharedText && verdict !== undefined ? fields : undefined,
     });
   };
   const step = await planSharing();

@@ -22,11 +22,12 @@ import { type ChangeResult, type Plan, type Question, type Step, type StepResult
 import { createChangedError } from './edit-files';
 import type { LoadedProject } from './loaded-project';
 import { type BulkOptions, queueAndSend, type ShareOutcome, type ShareResult } from './queue-and-send';
+import { listVersionsWithSources } from './record-sources';
 
 export interface SendOptions {
   /**
    * Puts a question to the user.
-   * @returns undefined if nobody can be asked. Unshared edits are then sent, and anything else is rejected.
+   * @returns undefined if nobody can be asked. The version is then rejected.
    */
   readonly ask?: ((question: Question, step: Step) => Promise<boolean | undefined> | boolean | undefined) | undefined;
   /**
@@ -166,7 +167,7 @@ async function shareVersions(
   options: SendOptions,
 ): Promise<ShareResult> {
   if (isResend && steps.length > 0) await startResend(loaded.getFolder());
-  const versions = steps.map(({ version }) => version).filter((version) => version !== undefined);
+  const versions = await listVersionsWithSources(loaded, steps, earlierVersions);
   const linkFolders = await findLinkFolders(loaded, steps);
   const isArrival = ({ id, supersedes, meta }: PublishedEntry): boolean =>
     supersedes === undefined ? !earlierVersions.has(id) : isMergeTool(meta?.tool);

@@ -9,11 +9,10 @@
  */
 
 import { shellCommand } from '../../base/shell-quote';
-import { omitStatus } from '../../documents/records/writing/edit-status';
 import { sha256Hex } from '../../machine/files/sha256';
-import { isOnDefaultBranch } from '../../machine/git/default-branch';
+import { isOnDefaultBranch, readCurrentBranch } from '../../machine/git/default-branch';
 import { findFetchCommand } from '../../machine/git/missing-history';
-import { removeFormatting } from '../../model/context-files/formatting';
+import { removeEntryComments } from '../../model/context-files/comments';
 import type { MetadataFields } from '../../model/context-files/metadata-fields';
 import {
   describeLeftOutSections,
@@ -26,12 +25,13 @@ import { isRuleEntryId } from '../../model/entry/rule-id';
 import { isOwnRetraction, formatRetractionAdvice } from '../../model/entry/shared-versions';
 import { getDeclaredStage } from '../../model/entry/status';
 import { toSingleLine } from '../../model/entry/untrusted-text';
-import { removeField } from '../../model/fields/edit';
-import { parseRecordContent } from '../../model/fields/record-content';
+import { setField } from '../../model/fields/edit';
+import { getField } from '../../model/fields/parse';
 import { listForms, type TextForms } from '../../stored-forms/shares/legacy-text';
 import { buildVersion, isWithheldText } from '../outbox/build-version';
 import { formatOverwriteAdvice } from '../outbox/entry-versions';
 import { wasRetracted } from '../outbox/share-ledger';
+import { stripFields } from '../outbox/strip-fields';
 import { recognizeUnseenVersion } from '../outbox/unseen-versions';
 import type { ProjectItem } from '../share-states/project-item';
 import { SharedTexts } from '../share-states/shared-texts';
@@ -216,15 +216,13 @@ export interface PartialChange {
   readonly after: TextForms & Pick<ProjectItem, 'id'>;
   /** The fields that the change sets, whatever they were before. */
   readonly fields: readonly FieldName[];
-  /** Whether unshared edits go along, unless the user objects. */
-  readonly sendsEdits?: boolean;
+  /** The fields' new values, to set in the shared text if the file has unshared edits. By default, nothing is sent then. */
+  readonly values?: MetadataFields | undefined;
 }
 
 /** Plans sending a change to a part of an entry, if the entry was shared. */
-export async function planPartialChange(
-  loaded: LoadedProject,
-  { item, after, fields, sendsEdits = false }: PartialChange,
-): Promise<Step> {
+export async function planPartialChange(loaded: LoadedProject, change: PartialChange): Promise<Step> {
+  const { item, after } = change;
   const { id, blocker, state, versions, leftOutSections } = item;
   const step = toStep(item);
   if (versions.length === 0) return step;
@@ -232,7 +230,7 @@ export async function planPartialChange(
     return { ...step, held: `${nameRetracted(id)} was retracted, so this change wasn't shared.` };
   if (blocker !== undefined) return { ...step, refusal: { code: 'bad_data', problem: blocker } };
 
-  const version = buildVersion({ ...item, legacyContent: undefined, ...after }, new Date());
+  const version = buildVersion({ ...item, legacyContents: undefined, ...after }, new Date());
   let sendingStep = toSendingStep(item, version);
   if (leftOutSections !== undefined) {
     sendingStep = { ...sendingStep, warning: formatLeftOutNotice(item.title, leftOutSections) };
@@ -246,7 +244,7 @@ export async function planPartialChange(
     return { ...step, held: `${nameRetracted(id)} has text that was retracted, so this change wasn't shared.` };
   if (state === 'shared' || state === 'pending') return sendingStep;
 
-  return guardPartialChange(loaded, { item, fields, sendsEdits }, sendingStep);
+  return guardPartialChange(loaded, change, sendingStep);
 }
 
 /**
@@ -254,12 +252,9 @@ export async function planPartialChange(
  * has the whole text, so sending it could undo a newer version, or publish an edit that the user hasn't shared.
  * @param sendingStep the step to return if sending does neither
  */
-async function guardPartialChange(
-  loaded: LoadedProject,
-  { item, fields, sendsEdits }: Required<Omit<PartialChange, 'after'>>,
-  sendingStep: Step,
-): Promise<Step> {
-  const { id, type, versions, leftOutSections } = item;
+async function guardPartialChange(loaded: LoadedProject, change: PartialChange, sendingStep: Step): Promise<Step> {
+  const { item, fields } = change;
+  const { id, type, versions } = item;
   const step = toStep(item);
   const newestText = await loaded.getHistory().readNewestText(versions, item);
   const comparesOnlyNewest = item.newerVersion?.merged === true && item.isMirrored !== true;
@@ -278,9 +273,44 @@ async function guardPartialChange(
   if (!differsApartFrom(fields, item, sharedTexts)) return sendingStep;
 
   const command = shellCommand`ctx share --id ${id}`;
+  const version = newestText === undefined ? undefined : await applyToSharedText(loaded, change, newestText);
+  if (version !== undefined) {
+    const warning = `${quote(item)} has other edits that aren't shared. To share them: ${command}`;
+    return { ...toSendingStep(item, version), warning };
+  }
   const held = `${quote(item)} has edits that aren't shared, so this change wasn't shared either. To share all of it: ${command}`;
-  const maySendEdits = sendsEdits && leftOutSections === undefined;
-  return maySendEdits ? { ...sendingStep, question: 'unshared edits', held } : { ...step, held };
+  return { ...step, held };
+}
+
+/**
+ * Builds the version that has only a change's fields, and otherwise the newest shared text.
+ * @returns undefined if that isn't safe, or wouldn't tell readers what the file says
+ */
+async function applyToSharedText(
+  loaded: LoadedProject,
+  { item, after, fields, values }: PartialChange,
+  sharedText: string,
+): Promise<PublishedEntry | undefined> {
+  const { type, versions } = item;
+  const newest = versions.at(-1);
+  // Readers don't have queued text yet, and the edit may have removed a part of it.
+  if (values === undefined || newest?.sequence === undefined) return undefined;
+  // Repeating another branch's draft would put its text into effect.
+  const texts = await SharedTexts.load(loaded.getFolder(), [newest]);
+  const draft = texts.getDraft(newest);
+  if (draft !== undefined && draft !== (await loaded.askGit(readCurrentBranch, loaded.paths.root))) return undefined;
+
+  const original = removeEntryComments(sharedText);
+  let content = original;
+  for (const field of fields) {
+    const value = values[field] ?? '';
+    if (value !== (getField(content, field) ?? '')) content = setField(content, field, value);
+  }
+  if (content === original) return undefined;
+  if (getDeclaredStage({ type, content }) !== getDeclaredStage({ type, content: after.content })) return undefined;
+
+  const text = { id: newest.id, type, content, versions };
+  return isWithheldText(text, await loaded.readVersions()) ? undefined : buildVersion(text, new Date());
 }
 
 /** Returns the text in effect and the drafts that follow it, if a change to any of them may be sent. */
@@ -307,16 +337,6 @@ function differsApartFrom(fields: readonly FieldName[], item: ItemWithText, shar
   const strippedTexts = sharedTexts.map((text) => stripFields(text, fields));
   const isShared = (text: string): boolean => strippedTexts.includes(stripFields(text, fields));
   return !listForms(item).some(isShared);
-}
-
-function stripFields(text: string, fields: readonly FieldName[]): string {
-  const record = fields.includes('status') ? parseRecordContent(text) : undefined;
-  if (record !== undefined) return `${record.title}\n${omitStatus(record.document)}`;
-  let strippedText = text;
-  for (const field of fields) strippedText = removeField(strippedText, field);
-  // The after-merge job adds its warning without committing it.
-  strippedText = removeField(strippedText, 'not confirmed');
-  return removeFormatting(strippedText);
 }
 
 /** Plans a retirement that waits for its replacement. */

@@ -1,6 +1,6 @@
 /**
- * Drops queued text that the user has edited or deleted with ctx. Text that is merely absent from a file, as after
- * switching branches, is never dropped.
+ * Drops queued text that the user has edited or deleted with ctx. The sender holds text that was changed in another
+ * way (see `changed-since-queued.ts`).
  */
 
 import { withLock } from '../../machine/files/file-lock';
@@ -99,5 +99,7 @@ async function undoRetirement(
 
   // The retirement may have taken the place of other queued text, which is still to be sent.
   const version = buildVersion({ id, type, content, versions }, new Date());
-  await outbox.add([meta === undefined ? version : { meta, ...version }]);
+  const restored = meta === undefined ? version : { meta, ...version };
+  const source = retirement.queued_from;
+  await outbox.add([source === undefined ? restored : { ...restored, queued_from: source }]);
 }

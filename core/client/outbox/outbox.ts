@@ -31,6 +31,7 @@ import type { RejectedResult, SharedResult } from '../../model/sync/outbox-batch
 import { assertNotTracked } from '../project/hub-directory';
 import { type HubFolder, backUpFolderFiles, createHubFolder } from '../state/hub-folder';
 import type { SignedFile, SignedLines } from '../state/signed-file';
+import { omitSource } from './queued-source';
 import { type ReplacedVersion, takePlaceOf } from './replace-queued';
 import { isResending, startResend } from './resend-marker';
 import {
@@ -349,7 +350,7 @@ export class Outbox {
   private async appendToLedger(sharedResults: readonly SharedResult[]): Promise<void> {
     const records = sharedResults.map((result) => {
       const record = createSeenRecord({ ...result.entry, sequence: result.sequence });
-      return { ...record, entry: toStoredCopy(result) };
+      return { ...record, entry: omitSource(toStoredCopy(result)) };
     });
     await this.folder.ledger.append(records);
   }

@@ -24,10 +24,11 @@ import type { HubSession } from '../transport/hub-session';
 import { readSyncPages } from '../transport/sync-pages';
 import { applyRetraction } from './apply-retraction';
 import { buildSuccessor } from './build-version';
-import { formatOverwriteAdvice } from './entry-versions';
+import { formatOverwriteAdvice, readVersions } from './entry-versions';
 import { rejectMergedRecords } from './merged-records';
 import { rejectOrphanedEdits } from './orphaned-edits';
 import type { Outbox } from './outbox';
+import { selectTouched } from './queued-source';
 import { rebaseVersion, type ReplacedVersion } from './replace-queued';
 import { isResending } from './resend-marker';
 import { type Ledger, readLedger } from './share-ledger';
@@ -212,6 +213,32 @@ export class OutdatedVersions {
     const hasReadHub = this.cursor !== undefined;
     if (!hasConflicts && hasReadHub && areUnrelated(pendingEntries, ledger)) this.conflictFreeIds = pendingIds;
     return this.resolveConflicts(conflicts);
+  }
+
+  /**
+   * Rejects the versions whose entry has changed in its file since they were queued. See `changed-since-queued.ts`.
+   * @throws HubError if the hub can't be read right now
+   */
+  async holdChanged(batch: readonly PublishedEntry[]): Promise<readonly RejectedResult[]> {
+    const { folder } = this.outbox;
+    const touchedVersions = await selectTouched(folder.project.root, batch);
+    if (touchedVersions.length === 0) return [];
+
+    const { ChangedSinceQueued } = await import('./changed-since-queued');
+    const project = await readProjectName(folder.project, folder.env, () => undefined);
+    const files = new ChangedSinceQueued(folder, project, await readVersions(folder));
+    const changedVersions: PublishedEntry[] = [];
+    for (const version of touchedVersions) {
+      if (version.queued_from && (await files.isChanged(version, version.queued_from))) changedVersions.push(version);
+    }
+    if (changedVersions.length === 0) return [];
+
+    // If only the hub's response was lost, readers have the text, and the user must not be told otherwise.
+    const ids = changedVersions.map(({ id }) => id);
+    this.trackIds(ids);
+    await this.catchUp(ids, undefined).catch(onHubError(() => undefined, 'forbidden'));
+    const unsentVersions = changedVersions.filter(({ id, content }) => this.hubVersions.get(id)?.content !== content);
+    return unsentVersions.map((version) => files.reject(version));
   }
 
   /** Whether the last check found no conflict in these entries, and the hub has received nothing else since. */

@@ -8,10 +8,17 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { HubError, onHubError } from '../../base/errors';
 import { withLock } from '../../machine/files/file-lock';
 import type { PublishedEntry } from '../../model/entry/entry';
-import { type BatchOutcome, classifyFailure, classifyResults, selectNextBatch } from '../../model/sync/outbox-batches';
+import {
+  type BatchOutcome,
+  classifyFailure,
+  classifyResults,
+  type RejectedResult,
+  selectNextBatch,
+} from '../../model/sync/outbox-batches';
 import type { HubSession } from '../transport/hub-session';
 import type { Outbox } from './outbox';
 import { OutdatedVersions } from './outdated-versions';
+import { omitSource } from './queued-source';
 import { rebaseVersion } from './replace-queued';
 import { endResend, isResending } from './resend-marker';
 
@@ -94,7 +101,7 @@ async function sendNextBatch(
   // A resend publishes again what the project has shared before, as after the hub was restored from a backup.
   const wasResending = isResending(outbox.folder);
 
-  const rejections = await outdatedVersions.check(pendingEntries).catch(onHubError((error) => error));
+  const rejections = await findUnsendable(outdatedVersions, pendingEntries, batch).catch(onHubError((error) => error));
   if (rejections instanceof HubError) return toStop(rejections);
   // A sync receives while it sends, so it may just have dropped an edit of retracted text.
   const isStillQueued = await isQueued(outbox, batch);
@@ -106,6 +113,16 @@ async function sendNextBatch(
   await outbox.applyBatchOutcome(outcome);
   if (wasResending && (await outbox.count()) === 0) endResend(outbox.folder);
   return outcome;
+}
+
+/** An outdated version is reported as that, even if its file has changed too, because sharing it again would fail. */
+async function findUnsendable(
+  versions: OutdatedVersions,
+  pendingEntries: readonly PublishedEntry[],
+  batch: readonly PublishedEntry[],
+): Promise<readonly RejectedResult[]> {
+  const outdated = await versions.check(pendingEntries);
+  return outdated.length > 0 ? outdated : versions.holdChanged(batch);
 }
 
 async function isQueued(outbox: Outbox, batch: readonly PublishedEntry[]): Promise<boolean> {
@@ -136,7 +153,7 @@ const publishBatch = (
   batch: readonly PublishedEntry[],
   versions: OutdatedVersions,
 ): Promise<BatchOutcome> =>
-  session.publish(batch.map((entry) => versions.postdate(entry))).then(
+  session.publish(batch.map((entry) => omitSource(versions.postdate(entry)))).then(
     (results) => classifyResults(batch, results),
     onHubError((error) => classifyFailure(batch, error)),
   );

@@ -207,7 +207,7 @@ async function listFileItems(query: StateQuery, history: VersionHistory): Promis
     const item = { id, type, title, date, content: getSharedContent(entry), versions: query.versions.get(id) ?? [] };
     const isSettled = isUnchanged(item) && item.versions.at(-1)?.redacted !== true;
     if (isSettled || entry.hasLegacyForm === false) items.push(item);
-    else items.push({ ...item, legacyContent: await history.findLegacyContent(item) });
+    else items.push({ ...item, legacyContents: await history.findLegacyContents(item) });
   }
   return items;
 }

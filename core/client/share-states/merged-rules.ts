@@ -10,6 +10,7 @@ import { groupRuleVersions } from '../../model/entry/rule-id';
 import { repositoryClientName } from '../../model/protocol/roles';
 import { isReviewedVersion, type ProjectRuleLog } from '../../rules/following/hub-rules';
 import { formatDeletedRuleEntry } from '../../rules/formats/rule-entry';
+import { listForms } from '../../stored-forms/shares/legacy-text';
 import { isOutdatedCheckout, parseCheckoutCommit, readCheckoutCommit } from '../history/checkout-commit';
 import { buildVersion, deriveVersionId } from '../outbox/build-version';
 import type { EntryVersion } from '../outbox/entry-versions';
@@ -37,7 +38,8 @@ export interface MergedRules {
 
 interface RuleText {
   readonly ruleId: string;
-  readonly content: string;
+  /** See `listForms`. */
+  readonly forms: readonly string[];
   readonly chain: readonly EntryVersion[];
 }
 
@@ -48,18 +50,20 @@ interface RuleText {
 async function isWithheldRuleText(
   session: HubSession,
   { withheldVersions }: ProjectRuleLog,
-  { ruleId, content, chain }: RuleText,
+  { ruleId, forms, chain }: RuleText,
 ): Promise<boolean> {
   // A later version's ID is derived from its text and its predecessor.
-  if (chain.some(({ id }) => withheldVersions.has(deriveVersionId({ id: ruleId, type: 'convention', content }, id))))
-    return true;
+  for (const content of forms) {
+    const text = { id: ruleId, type: 'convention', content } as const;
+    if (chain.some(({ id }) => withheldVersions.has(deriveVersionId(text, id)))) return true;
+  }
   if (!withheldVersions.has(ruleId)) return false;
 
   // The first version's ID isn't derived from its text, so ask the hub by publishing under that ID. The hub stores
   // nothing under a taken ID, and answers `id_conflict` only if the text differs. If it has only a placeholder, the
   // text can't be compared, so any text is blocked.
   const placeholder = createPlaceholder(ruleId, 'convention');
-  for (const probe of [placeholder, { ...placeholder, content }]) {
+  for (const probe of [placeholder, ...forms.map((content) => ({ ...placeholder, content }))]) {
     const [result] = await session.publish([probe]);
     if (result === undefined || !('error' in result) || result.error.code !== 'id_conflict') return true;
   }
@@ -117,9 +121,11 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
   const entries: PublishedEntry[] = [];
   const skippedRules: ProjectItem[] = [];
   for (const ruleId of [...localRules.keys(), ...deletedRuleIds]) {
-    const { rule, content = formatDeletedRuleEntry(ruleId) } = localRules.get(ruleId) ?? {};
+    const { rule, content = formatDeletedRuleEntry(ruleId), legacyContents } = localRules.get(ruleId) ?? {};
+    const forms = listForms({ content, legacyContents });
     const newestVersion = hubChains.get(ruleId)?.at(-1);
-    const isPublished = newestVersion?.content === content && (!isRepository || isReviewedVersion(newestVersion));
+    const hasSameText = newestVersion !== undefined && forms.includes(newestVersion.content);
+    const isPublished = hasSameText && (!isRepository || isReviewedVersion(newestVersion));
     if (isPublished) continue;
 
     const chain = chains.get(ruleId) ?? [];
@@ -128,8 +134,8 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
     const isBlocked =
       isWithheld &&
       (!isRepository ||
-        (await withSession(connect(), (session) => isWithheldRuleText(session, log, { ruleId, content, chain }))));
-    const text = toRuleText({ id: ruleId, content, versions: chain });
+        (await withSession(connect(), (session) => isWithheldRuleText(session, log, { ruleId, forms, chain }))));
+    const text = toRuleText({ id: ruleId, content, legacyContents, versions: chain });
     const nextVersion =
       isBlocked || isWithheldRule(text) ? undefined : buildVersion(text, new Date(), { restates: true });
 

@@ -19,8 +19,8 @@ export interface ItemFacts {
   readonly title: string;
   /** The file's text, in the form that would be shared. Undefined if no file has the item, or the rule is invalid. */
   readonly content: string | undefined;
-  /** The text's legacy form, which may be what the hub has. See `TextForms`. */
-  readonly legacyContent?: string | undefined;
+  /** The text's legacy forms, one of which may be what the hub has. See `TextForms`. */
+  readonly legacyContents?: readonly string[] | undefined;
   readonly date?: string | undefined;
   /** The shared and queued versions, oldest first. */
   readonly versions: readonly EntryVersion[];
@@ -101,7 +101,7 @@ export function needsUserAction({ state, draft, newerVersion, isColleagues }: Pr
 /** Returns the item's text in the form in which it was shared. */
 export const getComparedText = ({
   content,
-  legacyContent,
+  legacyContents,
   versions,
-}: Pick<ItemFacts, 'content' | 'legacyContent' | 'versions'>): string | undefined =>
-  content === undefined ? undefined : getTextAsShared({ content, legacyContent }, versions);
+}: Pick<ItemFacts, 'content' | 'legacyContents' | 'versions'>): string | undefined =>
+  content === undefined ? undefined : getTextAsShared({ content, legacyContents }, versions);

@@ -48,7 +48,10 @@ export const isCorrectedAfterRetraction = (item: ProjectItem): boolean =>
 
 /** Whether an entry has never been shared, and is neither obsolete nor a finished task. */
 export const isNewAndCurrent = ({ type, content, versions }: ProjectItem): boolean =>
-  versions.length === 0 && content !== undefined && getDeclaredStage({ type, content }) !== 'obsolete';
+  versions.length === 0 &&
+  content !== undefined &&
+  content !== '' &&
+  getDeclaredStage({ type, content }) !== 'obsolete';
 
 /**
  * Follows an entry's "superseded by" links through unshared entries, and returns the first one that is current. The

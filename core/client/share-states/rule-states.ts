@@ -11,8 +11,10 @@ import { getPreviewText } from '../../model/entry/entry-kind';
 import { toRuleEntryId } from '../../model/entry/rule-id';
 import { isRenameOf } from '../../rules/following/source-update';
 import type { Rule } from '../../rules/formats/model';
-import { formatDeletedRuleEntry, formatRuleEntry, parseRuleEntry } from '../../rules/formats/rule-entry';
+import { formatDeletedRuleEntry, parseRuleEntry } from '../../rules/formats/rule-entry';
 import { parseRuleFile } from '../../rules/formats/rule-file';
+import { getRuleForms } from '../../stored-forms/shares/commented-rule';
+import { getTextAsShared } from '../../stored-forms/shares/legacy-text';
 import type { EntryVersion } from '../outbox/entry-versions';
 import { listUnseenIds } from '../outbox/unseen-versions';
 import { loadLocalRules } from '../rules/rule-files';
@@ -33,6 +35,13 @@ const dropRepeatedVersions = (chain: readonly EntryVersion[]): EntryVersion[] =>
 function removeRuleFormatting(content: string): string {
   const text = getPreviewText('rule', content);
   return removeFormatting(text) + content.slice(text.length);
+}
+
+/** Returns a commit with its rule in the form in which it was shared. */
+function toSharedForm(commit: CommittedRule, chain: readonly EntryVersion[]): CommittedRule {
+  if (commit.rule === undefined) return commit;
+  const content = getTextAsShared(getRuleForms(commit.rule), chain);
+  return { ...commit, content, sha256: sha256Hex(content) };
 }
 
 /** Lists a rule's committed versions in some revisions. Returns undefined if there is no Git history. */
@@ -100,7 +109,7 @@ function createComparer(folder: HubFolder, rules: RuleVersions, ruleIds: Readonl
     const pendingHistory = histories.get(refs.join()) ?? readRuleHistory({ root, folders, ruleIds }, refs);
     histories.set(refs.join(), pendingHistory);
     const history = await pendingHistory;
-    return history && (history.get(id) ?? []);
+    return history && (history.get(id) ?? []).map((commit) => toSharedForm(commit, chains.get(id) ?? []));
   };
   const listTexts = async ({ id }: Pick<ItemFacts, 'id'>, refs: readonly string[]): Promise<string[] | undefined> =>
     (await listCommits(id, refs.length === 0 ? ['HEAD'] : refs))?.map(({ content }) => content);
@@ -120,7 +129,7 @@ function createComparer(folder: HubFolder, rules: RuleVersions, ruleIds: Readonl
     },
     readFileText({ id }, otherRoot) {
       const rule = loadLocalRules(otherRoot).rules.find(({ name }) => toRuleEntryId(name, sha256Hex) === id);
-      return Promise.resolve(rule && formatRuleEntry(rule));
+      return Promise.resolve(rule && getTextAsShared(getRuleForms(rule), chains.get(id) ?? []));
     },
     async isContributor(client) {
       const versions = [...localRules.keys()].flatMap((id) => chains.get(id) ?? []);
@@ -139,12 +148,12 @@ function addLocation(item: ProjectItem, { root, localRules }: RuleVersions): Pro
 function listRuleItems({ localRules, chains, errors }: RuleVersions): ItemFacts[] {
   const items: ItemFacts[] = [];
   for (const id of new Set([...chains.keys(), ...localRules.keys()])) {
-    const { rule, content } = localRules.get(id) ?? {};
+    const { rule, content, legacyContents } = localRules.get(id) ?? {};
     const versions = chains.get(id) ?? [];
     const newest = versions.at(-1);
     const isGoneFromHub = newest?.redacted === true || newest?.sha256 === sha256Hex(formatDeletedRuleEntry(id));
     if (rule === undefined && (errors.length > 0 || isGoneFromHub)) continue;
-    items.push({ id, type: 'convention', title: rule?.title ?? id, content, versions });
+    items.push({ id, type: 'convention', title: rule?.title ?? id, content, legacyContents, versions });
   }
   return items;
 }

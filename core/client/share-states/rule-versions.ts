@@ -7,17 +7,20 @@ import { decodeTextFile } from '../../base/decode';
 import { sha256Hex } from '../../machine/files/sha256';
 import { groupRuleVersions, toRuleEntryId } from '../../model/entry/rule-id';
 import { type Rule, RULES_DIR } from '../../rules/formats/model';
-import { formatDeletedRuleEntry, formatRuleEntry } from '../../rules/formats/rule-entry';
+import { formatDeletedRuleEntry } from '../../rules/formats/rule-entry';
+import { getRuleForms } from '../../stored-forms/shares/commented-rule';
+import type { TextForms } from '../../stored-forms/shares/legacy-text';
 import { isWithheldText } from '../outbox/build-version';
 import { type EntryVersion, readVersions, type VersionIndex } from '../outbox/entry-versions';
 import { loadLocalRules, readRuleBytes } from '../rules/rule-files';
 import type { HubFolder } from '../state/hub-folder';
 import type { ItemFacts, ItemLocation } from './project-item';
 
-interface ShareableRule {
+interface ShareableRule extends TextForms {
   readonly rule: Rule;
-  readonly content: string;
 }
+
+type RuleFacts = Pick<ItemFacts, 'id' | 'content' | 'legacyContents' | 'versions'>;
 
 export interface RuleVersions {
   readonly root: string;
@@ -46,9 +49,7 @@ export async function readRuleVersions(
   return {
     root,
     folders: [RULES_DIR, ...config.folders.map(({ path }) => path)],
-    localRules: new Map(
-      rules.map((rule) => [toRuleEntryId(rule.name, sha256Hex), { rule, content: formatRuleEntry(rule) }]),
-    ),
+    localRules: new Map(rules.map((rule) => [toRuleEntryId(rule.name, sha256Hex), { rule, ...getRuleForms(rule) }])),
     chains: groupVersionsByRule(await readVersions(folder)),
     errors: problems
       .filter(({ severity }) => severity === 'error')
@@ -57,10 +58,10 @@ export async function readRuleVersions(
 }
 
 /** Describes a rule's text, or its deletion, for `build-version.ts`. */
-export const toRuleText = ({ id, content, versions }: Pick<ItemFacts, 'id' | 'content' | 'versions'>) =>
-  ({ id, type: 'convention', content: content ?? formatDeletedRuleEntry(id), versions }) as const;
+export const toRuleText = ({ id, content, legacyContents, versions }: RuleFacts) =>
+  ({ id, type: 'convention', content: content ?? formatDeletedRuleEntry(id), legacyContents, versions }) as const;
 
-export const isWithheldRule = (rule: Pick<ItemFacts, 'id' | 'content' | 'versions'>): boolean =>
+export const isWithheldRule = (rule: RuleFacts): boolean =>
   isWithheldText(toRuleText(rule), new Set(rule.versions.map(({ id }) => id)));
 
 /** @param file a path within the project */

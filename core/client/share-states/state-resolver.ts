@@ -68,7 +68,7 @@ export interface ItemComparer extends ItemHistory {
 const IDENTICAL: Evidence = { match: 'newest', isBasedOnNewest: true };
 
 /** Whether the item's text is exactly that of its newest version, or there is no such text to compare it with. */
-export function isUnchanged(item: Pick<ItemFacts, 'content' | 'legacyContent' | 'versions'>): boolean {
+export function isUnchanged(item: Pick<ItemFacts, 'content' | 'legacyContents' | 'versions'>): boolean {
   const content = getComparedText(item);
   const newest = item.versions.at(-1);
   if (newest === undefined || newest.redacted === true) return true;
@@ -144,7 +144,7 @@ export class StateResolver {
   }
 
   private async compare(item: ItemFacts, cacheKey = item.id): Promise<ProjectItem> {
-    const { legacyContent, versions } = item;
+    const { legacyContents, versions } = item;
     const content = getComparedText(item);
     const newest = versions.at(-1);
     if (newest === undefined || isUnchanged(item)) return this.resolveUnchanged(item);
@@ -162,7 +162,7 @@ export class StateResolver {
     const sharedAtMs = Date.parse(this.texts.get(newest)?.received_at ?? '');
     const mayBeOverdue = newest.entry !== undefined || Date.now() - sharedAtMs >= MERGE_WAIT_MS;
     const versionKeys = versions.map((version) => [version.id, version.redacted, version.entry !== undefined]);
-    const inputs = [content, legacyContent, versionKeys, sharedAtMs, mayBeOverdue, this.comparer.unseenIds.size];
+    const inputs = [content, legacyContents, versionKeys, sharedAtMs, mayBeOverdue, this.comparer.unseenIds.size];
     let evidence = await this.cache.get(cacheKey, inputs, () =>
       this.gatherEvidence({ ...item, content }, mayBeOverdue),
     );

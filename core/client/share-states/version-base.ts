@@ -102,7 +102,7 @@ export const listVersionIds = ({ id }: Pick<LocalText, 'id'>, chain: readonly En
  * @param newestText undefined if this machine doesn't have it
  */
 export function containsReformatted(
-  commits: readonly Pick<CommittedText, 'sha256' | 'content' | 'legacyContent'>[],
+  commits: readonly Pick<CommittedText, 'sha256' | 'content' | 'legacyContents'>[],
   chain: readonly EntryVersion[],
   newestText: string | undefined,
   normalize: (text: string) => string,
@@ -183,13 +183,13 @@ export class VersionHistory {
     return new Map(entries.map((entry) => [getLocalId(entry, this.project), entry]));
   }
 
-  /** Returns the legacy form (see `TextForms`), if the entry's file has this text. */
-  async findLegacyContent({ id, type, content }: LocalText): Promise<string | undefined> {
+  /** Returns the legacy forms (see `TextForms`), if the entry's file has this text. */
+  async findLegacyContents({ id, type, content }: LocalText): Promise<readonly string[] | undefined> {
     const entries = this.fileEntries.get(type) ?? this.readFileEntries(type);
     this.fileEntries.set(type, entries);
     const entry = (await entries).get(id);
     const forms = entry && getTextForms(entry);
-    return forms?.content === content ? forms.legacyContent : undefined;
+    return forms?.content === content ? forms.legacyContents : undefined;
   }
 
   /**

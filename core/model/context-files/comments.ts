@@ -57,9 +57,40 @@ const DOCUMENT_COMMENT =
 const END_MARKERS: Readonly<Record<string, string>> = { '<!': '-->', '{/*': '*/}' };
 
 /** Removes every kind of comment outside code, also below a fence that is never closed. An unclosed comment is text. */
-export function removeDocumentComments(text: string, isMdx: boolean): string {
+export function removeDocumentComments(text: string, isMdx: boolean, replacement = ''): string {
   const starts = [...text.matchAll(DOCUMENT_COMMENT)].filter(([start]) => isMdx || start !== '{/*');
-  return removeComments(text, starts, (start) => END_MARKERS[start] ?? '');
+  return removeComments(text, starts, (start) => END_MARKERS[start] ?? '', replacement);
+}
+
+/** Marks where a comment was. No entry may contain this character. */
+const GAP = '\0';
+
+/** Closes the gaps in a line, and keeps its indentation. */
+function closeGaps(line: string): string {
+  const [first = '', ...others] = line.split(GAP);
+  let result = first;
+  for (const part of others) result += result === '' || result.endsWith(' ') ? part.trimStart() : part;
+  return others.at(-1)?.trim() === '' ? result.trimEnd() : result;
+}
+
+/**
+ * Removes an entry's comments, and the spaces and blank lines that were only there for them, so that adding a comment
+ * isn't an edit. Hubs store hashes of the result, so it must never change.
+ */
+export function removeEntryComments(content: string): string {
+  const marked = removeDocumentComments(content, false, GAP);
+  if (marked === content) return content;
+
+  const lines: string[] = [];
+  let followsComment = false;
+  for (const markedLine of marked.split('\n')) {
+    const hasComment = markedLine.includes(GAP);
+    const line = hasComment ? closeGaps(markedLine) : markedLine;
+    const isExtraBlank = line === '' && (hasComment || followsComment) && (lines.at(-1) ?? '') === '';
+    if (!isExtraBlank) lines.push(line);
+    followsComment = line === '' && (hasComment || followsComment);
+  }
+  return lines.join('\n').trimEnd();
 }
 
 /**
@@ -70,6 +101,7 @@ export function removeComments(
   text: string,
   starts: readonly RegExpExecArray[],
   getEnd: (start: string) => string,
+  replacement = '',
 ): string {
   if (starts.length === 0) return text;
 
@@ -94,7 +126,7 @@ export function removeComments(
     const followsWord = /\w[ "'(]+$/.test(text.slice(Math.max(0, index - 3), index));
     const isMention = isEndDoubtful && followsWord && text.slice(index, nextStart).includes('\n\n');
     if (!isMention) {
-      output += text.slice(copiedOffset, index);
+      output += text.slice(copiedOffset, index) + replacement;
       copiedOffset = endIndex + end.length;
     }
   }

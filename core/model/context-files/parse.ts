@@ -17,7 +17,7 @@ import { getTypeInfo } from '../entry/entry-types';
 import { findFields, type Span } from '../fields/fields';
 import { STATUS_MARKER } from '../fields/markers';
 import { removeReferenceTitles } from '../fields/reference-titles';
-import { findIdLine, parseIdComment, type IdComment } from './comments';
+import { findIdLine, parseIdComment, type IdComment, removeEntryComments } from './comments';
 import { findConflicts } from './conflict-markers';
 import {
   type EntryBounds,
@@ -80,11 +80,12 @@ export function buildDocument(type: EntryType, text: string, outline: Outline): 
 export const getEntryHeading = ({ title, date }: Pick<ContextEntry, 'title' | 'date'>): string =>
   date === undefined ? title : `[${date}] ${title}`;
 
-/** Returns the content to share. A finished task's state is appended to the content so that readers can see it. */
-export function getSharedContent({
-  content,
-  state,
-}: Pick<ContextEntry, 'content'> & Partial<Pick<ContextEntry, 'state'>>): string {
+/** Returns the content to share. Comments stay behind, because the rendered file doesn't show them. */
+export const getSharedContent = (entry: Pick<ContextEntry, 'content'> & Partial<Pick<ContextEntry, 'state'>>): string =>
+  appendTaskState(removeEntryComments(entry.content), entry.state);
+
+/** Appends a finished task's state to its content, so that readers can see it. */
+export function appendTaskState(content: string, state: TaskState | undefined): string {
   if (state === undefined || state === 'open') return content;
   return `${content}\n\n${STATUS_MARKER}${state === 'done' ? 'Done' : 'Skipped'}`;
 }

@@ -39,10 +39,25 @@ export interface PublishedEntry {
   readonly supersedes?: string;
   /** Set when the user overrode the secret scanner's warning. The hub doesn't store this field. */
   readonly allow_secret?: true;
+  /** Set only in the outbox, if the version has text that readers don't have yet. It is never sent. */
+  readonly queued_from?: QueuedSource;
+}
+
+/** Where a queued version's text was when it was queued. */
+export interface QueuedSource {
+  /** From the project's root, with `/` separators. */
+  readonly file: string;
+  /** The hash of the whole file. */
+  readonly sha256: string;
+  /** Set for an ADR or a rule: the hash of the file without its formatting, comments and status. */
+  readonly wording?: string | undefined;
+  /** `HEAD` if no branch was checked out. Absent outside a repository. */
+  readonly branch?: string | undefined;
+  readonly commit?: string | undefined;
 }
 
 /** A published entry after the hub has set its origin and client, but before it has a sequence number. */
-export interface StampedEntry extends Omit<PublishedEntry, 'allow_secret'> {
+export interface StampedEntry extends Omit<PublishedEntry, 'allow_secret' | 'queued_from'> {
   readonly origin: string;
   readonly client: string;
 }

@@ -4,6 +4,7 @@
  */
 
 import { tryParseJson } from '../../base/try-parse-json';
+import { removeEntryComments } from '../../model/context-files/comments';
 import { formatFrontMatter } from '../../model/context-files/front-matter';
 import { normalizeContent } from '../../model/entry/entry';
 import { RULE_SETTINGS_START } from '../../model/entry/entry-kind';
@@ -14,8 +15,9 @@ import type { Rule } from './model';
 
 const SETTINGS_END = '\n```';
 
-export function formatRuleEntry(rule: Rule): string {
-  const text = normalizeContent(`${rule.title}\n\n${rule.body}`.toWellFormed().replaceAll('\0', ''));
+/** @param readProse makes the shared text of the title and body. By default, their comments stay behind. */
+export function formatRuleEntry(rule: Rule, readProse: (prose: string) => string = removeEntryComments): string {
+  const text = readProse(normalizeContent(`${rule.title}\n\n${rule.body}`.toWellFormed().replaceAll('\0', '')));
   const settingLines = [
     rule.name,
     `file: ${JSON.stringify(rule.file)}`,

@@ -69,7 +69,7 @@ export function findOversharedEntries(
     const readableVersions = (versions.get(id) ?? []).filter(({ redacted }) => redacted !== true);
     if (readableVersions.length === 0) continue;
 
-    const { legacyContent = '' } = getTextForms(entry);
+    const [legacyContent = ''] = getTextForms(entry).legacyContents ?? [];
     const hasOtherText = wasSharedWithOtherText(entry, legacyContent, readableVersions);
 
     // Earlier versions stay readable, even after the text has been moved.

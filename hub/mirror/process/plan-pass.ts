@@ -117,7 +117,7 @@ function buildMirrorVersion(source: VersionSource, chain: Chain | undefined, inp
 
 /** Whether the hub's last final version is this item already, so that the pass has nothing to do for it. */
 function isPublished(
-  { kind, type, content, presentId }: TipItem,
+  { kind, type, content, formerContents = [], presentId }: TipItem,
   chain: Chain | undefined,
   chains: ProjectChains,
 ): boolean {
@@ -125,10 +125,12 @@ function isPublished(
   if (lastFinal === undefined || lastFinal.isWithheld || !isReviewedVersion(lastFinal)) return false;
 
   const hasNewHeading = kind === 'entry' && presentId !== undefined && chains.find(presentId) === undefined;
+  // A record in an earlier layout is left to `Upgrade`.
+  const forms = kind === 'record' ? [content] : [content, ...formerContents];
   // A later draft with the same text needs a new version after it. Otherwise the draft would stay open.
-  const hasOpenDraft = versions.slice(versions.indexOf(lastFinal) + 1).some((draft) => draft.content === content);
+  const hasOpenDraft = versions.slice(versions.indexOf(lastFinal) + 1).some((draft) => forms.includes(draft.content));
   const isSameKind = (parseMirrorMeta(lastFinal)?.isRecord === true) === (kind === 'record');
-  return lastFinal.type === type && lastFinal.content === content && isSameKind && !hasNewHeading && !hasOpenDraft;
+  return lastFinal.type === type && forms.includes(lastFinal.content) && isSameKind && !hasNewHeading && !hasOpenDraft;
 }
 
 /**

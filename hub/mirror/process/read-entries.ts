@@ -23,6 +23,7 @@ import { findUnparsedText } from '../../../core/model/context-files/unparsed-tex
 import { ENTRY_TYPES, type EntryType, getTitle, isEntryId } from '../../../core/model/entry/entry';
 import { getTypeInfo } from '../../../core/model/entry/entry-types';
 import { findRecordPath } from '../../../core/model/entry/record-source';
+import { getContentWithComments } from '../../../core/stored-forms/shares/legacy-text';
 import { MAX_TIP_BYTES } from '../limits';
 import type { FileProblem } from '../messages';
 import { type TipItem } from '../tip/tip';
@@ -157,7 +158,10 @@ export async function readTipEntries(files: TipFiles, project: string): Promise<
         }
         const isGuideline = type === 'convention' && history.has(id);
         const content = getSharedContent(entry);
-        allItems.push({ kind: 'entry', id, type, content, file, date: entry.date, isGuideline });
+        // A list item with only a comment has nothing for readers.
+        if (content === '') continue;
+        const formerContents = [getContentWithComments(entry)].filter((text) => text !== content);
+        allItems.push({ kind: 'entry', id, type, content, formerContents, file, date: entry.date, isGuideline });
       }
     }
   }

@@ -11,9 +11,9 @@ import { MAX_FOLLOWED_FILE_BYTES, MAX_RULE_FILE_BYTES } from '../../../core/rule
 import { EMPTY_RULES_CONFIG, parseRulesConfig, type RulesConfig } from '../../../core/rules/formats/config';
 import { describeSourceSettings, getFollowedFile, parseFollowedFile } from '../../../core/rules/formats/followed-file';
 import { type RuleProblem, RULES_CONFIG_FILE, RULES_DIR } from '../../../core/rules/formats/model';
-import { formatRuleEntry } from '../../../core/rules/formats/rule-entry';
 import { getRuleNameFromPath } from '../../../core/rules/formats/rule-file';
 import { parseRuleFolders, type RuleFolderFile } from '../../../core/rules/formats/rule-folder';
+import { getRuleForms } from '../../../core/stored-forms/shares/commented-rule';
 import type { FileProblem } from '../messages';
 import type { TipItem } from '../tip/tip';
 import { LINK_MESSAGE, type TipFiles, tryRead } from '../tip/tip-files';
@@ -85,7 +85,8 @@ export async function readTipRules(files: TipFiles, project: string): Promise<Ti
   ruleProblems.push(...listErrors(problems));
   const items = rules.map((rule): TipItem => {
     const id = toRuleEntryId(rule.name, sha256Hex);
-    return { kind: 'rule', id, type: 'convention', content: formatRuleEntry(rule), file: rule.file };
+    const { content, legacyContents = [] } = getRuleForms(rule);
+    return { kind: 'rule', id, type: 'convention', content, formerContents: legacyContents, file: rule.file };
   });
 
   // A typo in the configuration would make a source look unfollowed.

@@ -42,7 +42,7 @@ export interface TipItem {
   /** An imported guideline stays in its project, unless a user has shared it. */
   readonly isGuideline?: boolean | undefined;
   readonly record?: DecisionRecord & RecordName;
-  /** A record's contents as a hub may have stored them, if those differ. See `DecisionRecord.formerReadings`. */
+  /** Its contents as a hub may have stored them, if those differ. See `DecisionRecord.formerReadings` and `TextForms`. */
   readonly formerContents?: readonly string[];
   /** Set if only the upgrade has changed it. It then waits until an operator asks for a reread. See `Upgrade`. */
   readonly waits?: boolean;

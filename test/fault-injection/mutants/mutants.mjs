@@ -110,6 +110,26 @@ export const mutants = [
     edits: [['toTokenParts', 'isFieldLabel(source, start)', 'true']],
   },
   {
+    name: 'sends an unshared edit along with a confirmation',
+    tests: ['test/integration/modules/client/operations/plans.test.ts'],
+    edits: [['applyToSharedText', 'let content = original;', 'let content = after.content;']],
+  },
+  {
+    name: 'sends queued text that its author has removed since',
+    tests: ['test/integration/cli/sharing/changed-since-queued.test.ts'],
+    edits: [['selectTouched', 'if (hash !== source.sha256) touched.push(version);', '']],
+  },
+  {
+    name: "shares an entry's comments",
+    tests: ['test/integration/cli/sharing/comments.test.ts'],
+    edits: [['removeEntryComments', 'if (marked === content) return content;', "if (marked !== '') return content;"]],
+  },
+  {
+    name: 'forgets that an entry was shared or retracted with its comments',
+    tests: ['test/integration/cli/sharing/comments.test.ts'],
+    edits: [['getTextForms', ', getContentWithComments(entry)]', ']']],
+  },
+  {
     name: 'shares a commented-out entry along with its neighbor',
     tests: ['test/unit/core/model/context-files/entry-bounds.test.ts'],
     edits: [

@@ -8,6 +8,7 @@ import {
   allowWithReplacement,
   type Choice,
   chooseForReplacement,
+  allowChange,
   ifShared,
   recordSharing,
 } from './choices';
@@ -44,7 +45,9 @@ function rewrite({ dir }: Folder, topic: Topic, change: (markdown: string) => st
 
 function editFile({ model }: World, folder: Folder, topic: Topic): void {
   const word = model.getFile(folder.name, topic)?.word ?? '';
-  rewrite(folder, topic, (markdown) => markdown.replace(`Says ${word},`, `Says ${model.createWord(word)},`));
+  const newWord = model.createWord(word);
+  rewrite(folder, topic, (markdown) => markdown.replace(`Says ${word},`, `Says ${newWord},`));
+  for (const wish of model.getWishes(folder.name, topic)) if (wish.word === word) wish.replacedBy = newWord;
 }
 
 async function editWithCtx(world: World, folder: Folder, topic: Topic, shouldShare: boolean): Promise<void> {
@@ -142,14 +145,9 @@ async function propose(world: World, folder: Folder, oldTopic?: Topic): Promise<
   expectThat(isKept, '5: a proposal retired an entry', oldTopic);
 }
 
-/** `ctx review` also sends unshared edits. Without a terminal to ask in, it must say that it did. */
-async function review(world: World, folder: Folder, topic: Topic, run: (choices: Choice[]) => Promise<Answer>) {
-  const { model } = world;
-  const wasPrivate = !model.isWordShared(folder.name, topic);
-  const { stdout, stderr } = await run(ifShared(model, folder.name, topic));
-  const wasSent = wasPrivate && model.getNewest(topic)?.word === model.getFile(folder.name, topic)?.word;
-  if (wasSent)
-    expectThat(/\bedits?\b/.test(stdout + stderr), '3: a review silently sent a private edit', stdout + stderr);
+/** `ctx review` sends only its own change. If the entry has a private edit, it applies that change to the shared text. */
+function chooseForReview({ model }: World, folder: Folder, topic: Topic, what: Choice['what']): Choice[] {
+  return [{ topic, what }, ...allowChange(model, folder.name, topic)];
 }
 
 /** Follows "Removing a leaked secret" in the folder that shared the secret. */
@@ -251,8 +249,12 @@ export const ENTRY_ACTIONS = {
     hasTopic: true,
     canRun: isCurrentEntry,
     run: (world, folder, topic) =>
-      review(world, folder, topic, (choices) =>
-        endEntry(world, folder, topic, ['review', 'retire', getId(world.model, topic), 'No longer true'], choices),
+      endEntry(
+        world,
+        folder,
+        topic,
+        ['review', 'retire', getId(world.model, topic), 'No longer true'],
+        chooseForReview(world, folder, topic, 'retirement'),
       ),
   },
   delete: {
@@ -302,8 +304,11 @@ export const ENTRY_ACTIONS = {
     hasTopic: true,
     canRun: (model, folder, topic) => isCurrentEntry(model, folder, topic) && model.isFlagged(topic),
     run: (world, folder, topic) =>
-      review(world, folder, topic, (choices) =>
-        runSharing(world, folder, ['review', 'confirm', getId(world.model, topic)], choices),
+      runSharing(
+        world,
+        folder,
+        ['review', 'confirm', getId(world.model, topic)],
+        chooseForReview(world, folder, topic, 'restoration'),
       ),
   },
 } satisfies Record<string, Action>;

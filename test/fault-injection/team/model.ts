@@ -63,6 +63,8 @@ export interface Wish {
   isOverwrite?: boolean;
   /** Whether ctx has said that it is pending. */
   isPromised?: boolean;
+  /** The word that the user has typed over this one since. While the file has it, the queued text is held. */
+  replacedBy?: string;
 }
 
 export interface Version extends Text {
@@ -319,6 +321,9 @@ export class Model {
     expectThat(wish !== undefined || !isPrivate, '3: a private edit was published', arrival);
     expectThat(wish !== undefined, '3: something arrived that nobody chose to share', arrival);
     if (wish === undefined) return;
+    const fileWord = wish.folder && this.getFile(wish.folder, topic)?.word;
+    const isRemoved = !isKnownWord && wish.replacedBy !== undefined && wish.replacedBy === fileWord;
+    expectThat(!isRemoved, '3: text arrived that its author had removed', arrival);
     // A machine that never had the chance to receive a text can't recognize it, and only an overwrite gets that far.
     const isKnown = (old: Version): boolean => wish.isOverwrite !== true || old.receivers.has(wish.user);
     const isErased = this.getVersions(topic).some((old) => old.isRetracted && isExactCopy(old, text) && isKnown(old));

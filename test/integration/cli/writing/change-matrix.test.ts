@@ -48,7 +48,7 @@ interface Row {
   readonly run: (bob: Bob) => Promise<unknown>;
   /** What the hub's newest version has afterward, if nothing blocks the change. By default, the hub gets nothing. */
   readonly arrives?: RegExp;
-  /** Whether the user asked to send the whole entry, or the command is documented to. */
+  /** Whether the user asked to send the whole entry. */
   readonly sendsEdits?: true;
   /** Whether it drops the text that is queued. */
   readonly unqueues?: true;
@@ -145,13 +145,11 @@ const ROWS: Readonly<Record<ChangeKind, readonly [Row, ...Row[]]>> = {
       name: 'ctx review confirm',
       run: (bob) => bob.cli('review', 'confirm', bob.id),
       arrives: /Confirmed/,
-      sendsEdits: true,
     },
     {
       name: 'ctx review retire',
       run: (bob) => bob.cli('review', 'retire', bob.id),
       arrives: /Retired/,
-      sendsEdits: true,
     },
     {
       name: 'ctx review --answers',

@@ -55,6 +55,7 @@ const generateBodies = (seed: number): string[] =>
     );
 
 const listLines = (text: string): string[] => text.split('\n').filter((line) => line.trim() !== '');
+const listSharedLines = (body: string): string[] => listLines(body.replaceAll(/<!--\s(?:long )?note \d\s-->/g, ''));
 
 describe('written text (needs a POSIX shell)', () => {
   let hub: HubProcess;
@@ -131,7 +132,7 @@ describe('written text (needs a POSIX shell)', () => {
         const { id = '', content = '' } = await readShared(title);
         const status = way === '-m' || way === 'MCP' ? ['**Status**: Accepted'] : [];
         const definitions = body.includes('][time]') ? [DEFINITION] : [];
-        assert.deepEqual(listLines(content), [title, ...listLines(body), ...status, ...definitions]);
+        assert.deepEqual(listLines(content), [title, ...listSharedLines(body), ...status, ...definitions]);
         await output(author, 'delete', id, '--yes');
         assert.equal(author.read('DECISIONS.md'), FILE, body);
       }
@@ -147,7 +148,7 @@ describe('written text (needs a POSIX shell)', () => {
         await ways[index % ways.length]?.(title, body, type);
         const { id = '', content = '' } = await readShared(title);
         const definitions = body.includes('][time]') ? [DEFINITION] : [];
-        assert.deepEqual(listLines(content), [title, ...listLines(body), ...definitions]);
+        assert.deepEqual(listLines(content), [title, ...listSharedLines(body), ...definitions]);
         await output(author, 'delete', id, '--yes');
         assert.equal(author.read(name), file, body);
       }

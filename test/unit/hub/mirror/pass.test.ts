@@ -48,6 +48,28 @@ describe("a mirror's pass", () => {
       assert.deepEqual(mirror.listShown(), first);
     });
 
+    it('publishes no comments, and recognizes what was published or retracted with them', async () => {
+      const files = {
+        [DECISIONS]: formatDecision('Use REST', 'rest', 'Yes. <!-- walrus -->'),
+        [RULE]: '# Test\n\nYes. <!-- walrus -->\n',
+      };
+      const { versions } = await new Mirror(files).pass();
+      assert.equal(versions.length, 2);
+      assert.doesNotMatch(JSON.stringify(versions), /walrus/);
+
+      const mirror = new Mirror(files);
+      for (const version of versions)
+        mirror.store(
+          { ...version, content: version.content.replace('Yes.', 'Yes. <!-- walrus -->') },
+          'repository@@shop',
+        );
+      assert.deepEqual((await mirror.pass()).versions, []);
+      mirror.retractAll();
+      const plan = await mirror.pass();
+      assert.deepEqual(plan.versions, []);
+      assert.equal(plan.held.length, 2);
+    });
+
     it('publishes an entry without the sections that follow it, and reports each of them', async () => {
       const rest = formatDecision('Use REST', 'rest', 'It is simple.\n\n## Notes\n\nSee the wiki.');
       const utc = formatDecision('Use UTC', 'utc', 'It is simple.\n\n# References\n\nISO 8601');

@@ -49,7 +49,7 @@ const ONLY_ITSELF: Outcomes = {
   deleted: 'fails: not in the files',
   retracted: 'holds: retracted',
 };
-const PERSONS_VERDICT: Outcomes = { ...ONLY_ITSELF, edited: 'asks: unshared edits, then sends change + private edit' };
+const PERSONS_VERDICT: Outcomes = { ...ONLY_ITSELF, edited: 'sends change' };
 const RETIREMENT_WITH_REPLACEMENT: Outcomes = { ...ONLY_ITSELF, deleted: 'nothing' };
 const WAITING_RETIREMENT: Outcomes = {
   local: 'nothing',

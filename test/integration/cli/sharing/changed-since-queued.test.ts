@@ -1,0 +1,166 @@
+/** Text that is queued during an outage isn't sent if its author has changed it since. */
+
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { commit, edit, git } from '../../../support/git';
+import { type HubProcess, startHub } from '../../../support/hub-process';
+import { hasGit, removeTempDirs } from '../../../support/processes';
+import { type CliProject, logOf } from '../../../support/projects';
+import { createTwoClones, json, output } from '../../../support/two-clones';
+
+interface Row {
+  /** Runs before the outage. Returns the command that is queued. By default, that shares an edit of the decision. */
+  readonly prepare?: (ada: CliProject, id: string) => string[];
+  readonly change: (ada: CliProject, id: string) => unknown;
+  readonly isHeld: boolean;
+}
+
+const ADR = 'docs/adr/0001-vendor.md';
+const remove = (ada: CliProject): void => edit(ada, 'DECISIONS.md', ' Ask walrus.', ' Ask twice.');
+const addRule = (): string[] => ['add', 'rule', 'vendor', 'Vendor', '--body', 'Ask walrus.', '--share'];
+
+function writeRecord(ada: CliProject, status: string, text: string): void {
+  fs.mkdirSync(path.join(ada.dir, 'docs/adr'), { recursive: true });
+  fs.writeFileSync(path.join(ada.dir, ADR), `# 1. Vendor\n\n## Status\n\n${status}\n\n## Decision\n\n${text}\n`);
+}
+
+function addRecord(ada: CliProject): string[] {
+  writeRecord(ada, 'Accepted', 'Ask walrus.');
+  return ['share', '--id', 'ADR-1'];
+}
+
+function editOnBranch(ada: CliProject, id: string): string[] {
+  git(ada, 'switch', '-qc', 'vendor');
+  return editDecision(ada, id);
+}
+
+function editDecision(ada: CliProject, id: string): string[] {
+  edit(ada, 'DECISIONS.md', 'seconds.', 'seconds. Ask walrus.');
+  return ['share', '--id', id];
+}
+
+const ROWS: Readonly<Record<string, Row>> = {
+  'an edit that was edited again': { change: remove, isHeld: true },
+  'a new entry that was deleted by hand': {
+    prepare: () => ['add', 'learning', 'Vendor', '-m', 'Ask walrus.', '--share'],
+    change: (ada) => fs.rmSync(ada.file('LEARNINGS.md')),
+    isHeld: true,
+  },
+  'a rule that was edited': {
+    prepare: addRule,
+    change: (ada) => edit(ada, 'rules/vendor.md', 'walrus', 'twice'),
+    isHeld: true,
+  },
+  'an ADR that was edited': {
+    prepare: addRecord,
+    change: (ada) => writeRecord(ada, 'Accepted', 'Ask twice.'),
+    isHeld: true,
+  },
+  'an edit that was edited again, and then retired': {
+    change: (ada, id) => {
+      remove(ada);
+      return ada.ctx(['retire', id]);
+    },
+    isHeld: true,
+  },
+  'an edit that was deleted by hand, and then retired': {
+    change: (ada, id) => {
+      fs.writeFileSync(ada.file('DECISIONS.md'), '# Decisions\n');
+      return ada.ctx(['retire', id]);
+    },
+    isHeld: true,
+  },
+  'an edit that was edited again on a new branch': {
+    change: (ada) => {
+      git(ada, 'switch', '-qc', 'vendor');
+      remove(ada);
+      commit(ada);
+    },
+    isHeld: true,
+  },
+  'an edit that was edited again on a branch that was then left': {
+    prepare: editOnBranch,
+    change: (ada) => {
+      remove(ada);
+      commit(ada);
+      git(ada, 'switch', '-q', 'main');
+    },
+    isHeld: true,
+  },
+  'an edit that got formatting, a comment and another status': {
+    change: (ada) => {
+      edit(ada, 'DECISIONS.md', ' Ask walrus.', '\nAsk walrus. <!-- Really? -->');
+      edit(ada, 'DECISIONS.md', 'Accepted', 'Proposed');
+    },
+    isHeld: false,
+  },
+  'an ADR that got a comment and another status': {
+    prepare: addRecord,
+    change: (ada) => writeRecord(ada, 'Deprecated', 'Ask walrus.\n\n<!-- Really? -->'),
+    isHeld: false,
+  },
+  'a retirement of an entry that was then edited': {
+    prepare: (_, id) => ['retire', id, 'Ask walrus'],
+    change: (ada) => edit(ada, 'DECISIONS.md', 'thirty', 'ninety'),
+    isHeld: false,
+  },
+  'an edit on a branch that was left': {
+    prepare: editOnBranch,
+    change: (ada) => {
+      commit(ada);
+      git(ada, 'switch', '-q', 'main');
+    },
+    isHeld: false,
+  },
+  'a stashed edit': { change: (ada) => git(ada, 'stash', '-q'), isHeld: false },
+};
+
+describe('a version that was queued during an outage (needs Git)', () => {
+  let hub: HubProcess;
+  const clones = new Map<Row, { readonly ada: CliProject; readonly id: string; readonly origin: string }>();
+
+  before(async function () {
+    if (!hasGit) this.skip();
+    this.timeout(120_000);
+    hub = await startHub();
+    for (const row of Object.values(ROWS)) {
+      const origin = `shop${clones.size}`;
+      clones.set(row, { ...(await createTwoClones(hub, origin)), origin });
+    }
+    await hub.stop();
+    for (const [{ change, prepare }, { ada, id }] of clones) {
+      const args = (prepare ?? editDecision)(ada, id);
+      const { stdout, stderr } = await ada.ctx(args);
+      assert.match(stdout + stderr, /queued|pending|when the hub is reachable/i);
+      await change(ada, id);
+    }
+    hub = await startHub({ dataDir: hub.dataDir, args: ['--port', String(hub.port)] });
+  });
+  after(async () => {
+    await (hub as HubProcess | undefined)?.stop();
+    removeTempDirs();
+  });
+
+  for (const [name, row] of Object.entries(ROWS))
+    it(`is ${row.isHeld ? 'held' : 'sent'} if it is ${name}`, async () => {
+      const { ada, id, origin } = clones.get(row) ?? assert.fail('expected a clone');
+      const readLog = (): string => JSON.stringify(logOf(hub).filter((line) => line.origin === origin));
+      const listRejected = async (): Promise<{ reason: string }[]> =>
+        (await json<{ rejected: { reason: string }[] }>(ada, 'status')).rejected;
+
+      await output(ada, 'search', 'vendor');
+      await output(ada, 'sync');
+      assert.equal(readLog().includes('walrus'), !row.isHeld);
+      assert.doesNotMatch(readLog(), /queued_from/);
+      const rejections = await listRejected();
+      assert.equal(rejections.length, row.isHeld ? 1 : 0);
+      if (row.isHeld) assert.match(rejections[0]?.reason ?? '', /Share it again/);
+      if (row.change !== remove) return;
+
+      await output(ada, 'share', '--id', id);
+      await output(ada, 'sync');
+      assert.match(readLog(), /Ask twice/);
+      assert.deepEqual(await listRejected(), []);
+    });
+});
