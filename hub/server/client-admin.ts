@@ -59,6 +59,21 @@ export class ClientAdmin {
     return { clients: clientInfos, agents: clients.table.people.flatMap(listAgents) };
   }
 
+  /**
+   * Revoked clients count too, because their entries and followers remain.
+   * @throws HubError `id_conflict` if other repositories have had the project's name, and this one never has
+   */
+  async checkNameIsFree({ project, repository }: Registration): Promise<void> {
+    if (repository === undefined) return;
+    const { engine } = this.context;
+    await engine.catchUp();
+
+    const records = engine.clients.list().filter((record) => record.project === project);
+    const repositories = records.map((record) => record.repository ?? record.mirror?.repository);
+    if (repositories.includes(repository) || repositories.every((other) => other === undefined)) return;
+    throw new HubError('id_conflict', `Another repository is named ${project}.`);
+  }
+
   /** Registers a client for the holder of the admin token. */
   register(registration: Registration, client: string) {
     checkNotRepositoryName(registration.project, client);

@@ -456,12 +456,14 @@ export class Session {
     client = '',
     client_id,
     control_token = '',
+    unless_taken,
   }: RequestOfKind<'register'>): Promise<void> {
     const { auth, clientAdmin, engine, sso } = this.context;
     const isLocal = this.peer.isLocal && auth.authenticate(`Bearer ${control_token}`)?.credential === 'control';
     if (sso?.isRequired === true && this.identity.kind === 'admin' && !isLocal)
       throw this.context.peopleAdmin.createSignInRequiredError();
     const registration = { project, repository };
+    if (unless_taken === true) await clientAdmin.checkNameIsFree(registration);
     const { clientId, token, ...otherFields } =
       this.identity.kind === 'machine'
         ? await clientAdmin.registerFrom(this.identity, registration, client_id)

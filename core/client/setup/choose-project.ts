@@ -49,6 +49,10 @@ interface ChoiceRequest {
   readonly requestedName: string | undefined;
   /** The name under which this folder is already connected. */
   readonly connectedName: string | undefined;
+  /** Whether that connection is to the hub that is being asked. */
+  readonly isSameHub: boolean;
+  /** The names that the hub has rejected so far, because they belong to other repositories. */
+  readonly takenNames: readonly string[];
   readonly findUse: FindProjectUse;
   /** Lists the projects that the hub mirrors from this folder of this repository, or of a fork of it. */
   readonly listMirroredNames: () => Promise<readonly string[]>;
@@ -60,7 +64,9 @@ export interface ProjectChoice {
   readonly formerName?: string | undefined;
   /** The new content of the project file, if it should change. */
   readonly record?: ProjectRecord | undefined;
-  /** What the user should know before the project is connected. */
+  /** Set if nothing shows that the name is this repository's on this hub, so the hub has to check it. */
+  readonly isUnconfirmed?: true;
+  /** What the user should know about the name. */
   readonly notice?: string | undefined;
 }
 
@@ -124,13 +130,42 @@ async function chooseRequestedName(
   };
 }
 
+/**
+ * Keeps a name that the project already has, unless it is another repository's on this hub. A rewritten history looks
+ * like another repository too, so only the user can tell.
+ */
+async function keepName(name: string, { paths, takenNames }: ChoiceRequest): Promise<ProjectChoice> {
+  if (!takenNames.includes(name)) return { name, isUnconfirmed: true };
+  const reason = `On this hub, ${name} is the name of a repository with a different history.`;
+  throw new ProjectChoiceError(reason, name, await suggestProjectName(paths.root, name));
+}
+
+/** Names a project whose folder has the name of another repository. Every clone of it arrives at the same name. */
+async function chooseUniqueName(
+  folderName: string,
+  { paths, takenNames, findUse }: ChoiceRequest,
+  location: ProjectLocation,
+): Promise<ProjectChoice> {
+  const suggestion = await suggestProjectName(paths.root, getOriginName(location) ?? folderName);
+  let name = suggestion;
+  // Leave room for the number, because a name has at most 64 characters.
+  for (let number = 2; takenNames.includes(name); number++) name = `${suggestion.slice(0, 60)}-${number}`;
+
+  const notice =
+    `A different repository is already named ${folderName}, so this project is named ${name}. ` +
+    `To join ${folderName} instead: ctx init --share --project ${folderName}`;
+  const record = (await findUse(name)) === 'unused' ? toRecord(name, location) : undefined;
+  return { name, record, notice, isUnconfirmed: true };
+}
+
 /** Uses the name in the project file, unless the file may have been copied from another project. */
 async function confirmRecordedName(
   record: ProjectRecord,
-  { paths, findUse }: ChoiceRequest,
+  request: ChoiceRequest,
   location: ProjectLocation,
   copiedFrom: string | undefined,
 ): Promise<ProjectChoice> {
+  const { paths, findUse } = request;
   const { name } = record;
   const folderName = getDefaultProjectName(paths.root);
   const findDoubt = async (): Promise<string | undefined> => {
@@ -138,12 +173,13 @@ async function confirmRecordedName(
     if ([folderName, getOriginName(location)].includes(name)) return undefined;
     if (copiedFrom !== undefined && location.origin === undefined)
       return `This folder is a copy of ${toSingleLine(copiedFrom, 200)}, which is connected as ${name}.`;
+    if (name === (await suggestProjectName(paths.root, getOriginName(location) ?? folderName))) return undefined;
     if ((await findUse(name)) !== 'others') return undefined;
     return `${PROJECT_FILE} records ${name}, but other users share under that name, possibly from another repository.`;
   };
 
   const doubt = describeMismatch(record, location, folderName) ?? (await findDoubt());
-  if (doubt === undefined) return { name };
+  if (doubt === undefined) return keepName(name, request);
   const newName = [folderName, getOriginName(location)].find(
     (candidate) => candidate !== undefined && candidate !== name,
   );
@@ -162,15 +198,17 @@ async function chooseFolderName(request: ChoiceRequest, location: ProjectLocatio
   if (mirroredNames[0] !== undefined)
     throw new ProjectChoiceError(`The hub mirrors this repository as ${mirroredNames[0]}.`, mirroredNames[0], name);
 
+  if (request.takenNames.includes(name)) return chooseUniqueName(name, request, location);
+
   // Only the first clone writes the file. In any other, an untracked copy would block the pull that brings it.
-  if ((await findUse(name)) !== 'unused') return { name };
+  if ((await findUse(name)) !== 'unused') return { name, isUnconfirmed: true };
   const originName = getOriginName(location) ?? name;
   if (originName === name || (await findUse(originName)) === 'unused')
-    return { name, record: toRecord(name, location) };
+    return { name, record: toRecord(name, location), isUnconfirmed: true };
   const notice =
     `This clone's origin is named ${originName}, which is a project on the hub, but its folder makes it a new project, ${name}. ` +
     `To connect to ${originName} instead: ctx init --share --project ${originName}`;
-  return { name, formerName: originName, notice };
+  return { name, formerName: originName, notice, isUnconfirmed: true };
 }
 
 /**
@@ -181,14 +219,15 @@ async function chooseFolderName(request: ChoiceRequest, location: ProjectLocatio
  * 3. that of its main checkout, if it is a worktree
  * 4. that of the folder that it was moved from
  * 5. the one in the project file
- * 6. the folder's own name
+ * 6. the folder's own name, or a unique one if another repository has that
  *
  * @throws ProjectChoiceError if the project file may belong to another project
  */
 export async function chooseProject(request: ChoiceRequest): Promise<ProjectChoice> {
   const { paths, env, requestedName, connectedName } = request;
   if (requestedName !== undefined) return chooseRequestedName(requestedName, request);
-  if (connectedName !== undefined) return { name: connectedName };
+  if (connectedName !== undefined)
+    return request.isSameHub ? { name: connectedName } : keepName(connectedName, request);
 
   const mainProject = findMainProject(paths, env);
   const mainConnection = mainProject && (await readConnection(mainProject, env).catch(() => undefined));

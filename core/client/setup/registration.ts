@@ -105,6 +105,8 @@ interface IssuedToken extends Awaited<ReturnType<HubSession['register']>> {
   readonly adminTokenFile?: string | undefined;
 }
 
+const MAX_TAKEN_NAMES = 20;
+
 /** The number of attempts to use a newly issued token, and the delay after the first attempt. */
 const MAX_ATTEMPTS = 5;
 const FIRST_RETRY_DELAY_MS = 200;
@@ -207,26 +209,39 @@ async function saveRegistration(
 
   const notify = (message: string | undefined): void => (message === undefined ? undefined : onNotice?.(message));
   const repository = await readRepositoryId(paths.root, askGit);
+  const takenNames: string[] = [];
+  let lastChoice: ProjectChoice | undefined;
   const choose = async (session: HubSession, findUse: FindProjectUse): Promise<ProjectChoice> => {
     const listMirroredNames = async (): Promise<readonly string[]> => {
       if (repository === undefined) return [];
       const { mirrors = [] } = await session.status();
       return mirrors.filter((mirror) => mirror.repository === repository).map((mirror) => mirror.project);
     };
-    const choice = await chooseProject({
+    lastChoice = await chooseProject({
       paths,
       env,
       askGit,
       requestedName,
       connectedName: previousConnection?.project,
+      isSameHub: previousConnection?.hub_id === session.hello.hub,
+      takenNames,
       findUse,
       listMirroredNames,
     });
-    notify(choice.notice);
-    return choice;
+    return lastChoice;
   };
 
-  const issuedToken = await issueToken({ previousConnection, repository, choose });
+  const issueUnderFreeName = (): Promise<IssuedToken> =>
+    issueToken({ previousConnection, repository, choose }).catch(
+      onHubError((error) => {
+        if (lastChoice === undefined || takenNames.length === MAX_TAKEN_NAMES) throw error;
+        takenNames.push(lastChoice.name);
+        return issueUnderFreeName();
+      }, 'id_conflict'),
+    );
+
+  const issuedToken = await issueUnderFreeName();
+  notify(issuedToken.choice.notice);
   const {
     choice: { name: project, formerName },
     hub,
@@ -347,7 +362,12 @@ export function registerWithAdminToken(
       const clientName = fallbackName ?? client;
 
       const control_token = findControlToken(registration, trust, env);
-      const issuedToken = await session.register(project, { client: clientName, repository, control_token });
+      const issuedToken = await session.register(project, {
+        client: clientName,
+        repository,
+        control_token,
+        unless_taken: choice.isUnconfirmed,
+      });
       const wasRegistered = isNameTaken && fallbackName === undefined;
       return { ...issuedToken, choice, client: clientName, address, peers, trust, wasRegistered, adminTokenFile };
     }),
@@ -372,7 +392,11 @@ export function registerWithJoinedHub(
       const project = choice.name;
       const isSameProject = previousConnection?.hub_id === hub.hub_id && previousConnection.project === project;
       const previousClient = isSameProject ? { client_id: getClientId(previousConnection) } : {};
-      const issuedToken = await session.register(project, { ...previousClient, repository });
+      const issuedToken = await session.register(project, {
+        ...previousClient,
+        repository,
+        unless_taken: choice.isUnconfirmed,
+      });
       return { ...issuedToken, choice, client, address: session.address, peers, trust, wasRegistered: false };
     }),
   );

@@ -182,6 +182,8 @@ const requestSchemas = [
       .string()
       .regex(/^[0-9a-f]{16}$/)
       .optional(),
+    /** Fail with `id_conflict` if only other repositories have had the project's name. */
+    unless_taken: z.boolean().optional(),
   }),
   z.object(envelopeFields('client_list')),
   z.object({ ...envelopeFields('client_revoke'), client_id: z.string() }),

@@ -308,7 +308,7 @@ describe('everyday Git workflows (needs Git)', () => {
     // The repository had no commits when it was first connected.
     await connect(shop, hub, ['--client', `ada@${number}`]);
     const register = ['connection', 'register', hub.address, '--token-file', hub.adminTokenFile];
-    const { stderr } = succeeded(await other.ctx([...register, '--client', `eve@${number}`]));
+    const { stderr } = succeeded(await other.ctx([...register, '--client', `eve@${number}`, '--project', name]));
     assert.match(stderr, new RegExp(`ada@${number} shares a different repository that is also named ${name}`));
     assert.match(stderr, new RegExp(`ctx connection register --project acme-${name}\n`));
     const seen = await listed(other, 'convention');
@@ -328,7 +328,7 @@ describe('everyday Git workflows (needs Git)', () => {
     succeeded(await other.ctx(['init']));
     succeeded(await other.ctx(['add', 'rule', 'tests', 'Test by hand']));
     commit({ ...other, env: { ...other.env, GIT_COMMITTER_DATE: new Date(Date.now() + 5_000).toISOString() } });
-    await connect(other, hub, ['--client', `eve@${number}`]);
+    await connect(other, hub, ['--client', `eve@${number}`, '--project', name]);
     succeeded(await other.ctx(['sync']));
     assert.match(await publish(other), /Not shared, because a newer version exists/);
     assert.ok(!logOf(hub).some(({ content }) => content.includes('Test by hand')));

@@ -7,7 +7,7 @@ import { commit, edit, git } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { joined, operate } from '../../../support/people';
 import { hasGit, removeTempDirs, tempDir } from '../../../support/processes';
-import { type CliProject, logOf, projectAt, succeeded } from '../../../support/projects';
+import { type CliProject, connect, logOf, projectAt, succeeded } from '../../../support/projects';
 
 describe('projects (needs Git)', () => {
   let hub: HubProcess;
@@ -58,6 +58,34 @@ describe('projects (needs Git)', () => {
     git(project, 'remote', 'set-url', 'origin', origin ?? git(source, 'remote', 'get-url', 'origin').trim());
     return project;
   }
+
+  it("gives a repository its own name if its folder has an unrelated repository's", async () => {
+    const createNamesake = (owner: string, home: string): CliProject => {
+      const project = createRepository('ledger', home, `https://git.example/${owner}/ledger.git`);
+      fs.writeFileSync(path.join(project.dir, 'README.md'), project.dir);
+      commit(project);
+      return project;
+    };
+    assert.equal(await register(createNamesake('acme', lena)), 'ledger');
+
+    const second = createNamesake('beta', nora);
+    assert.match((await run(second, 'init', '--share')).stderr, /so this project is named beta-ledger/);
+    commit(second);
+    assert.equal(await register(cloneAs(second, 'ledger')), 'beta-ledger');
+    assert.equal(await register(createNamesake('beta', lena)), 'beta-ledger-2');
+
+    const withAdminToken = createNamesake('gamma', tempDir());
+    await connect(withAdminToken, hub);
+    assert.match(withAdminToken.read('project.yml'), /name: gamma-ledger/);
+
+    // A name from another hub isn't replaced unasked.
+    const named = createNamesake('delta', nora);
+    fs.writeFileSync(named.file('project.yml'), 'name: ledger\norigin: git.example/delta/ledger\n');
+    assert.match((await named.ctx(['init', '--share'])).stderr, /a different history[^]*--project delta-ledger/);
+    assert.equal(await register(named, '--project', 'ledger'), 'ledger');
+    commit(named);
+    assert.equal(await register(cloneAs(named, 'ledger')), 'ledger');
+  });
 
   it('connects a clone in another folder to the same project, and records no credentials', async () => {
     const billing = await createProject('billing', 'https://lena:hunter2@git.example/acme/Payments.git');
