@@ -6,15 +6,13 @@
  * draft is merged or accepted.
  */
 
-import type { AskGit } from '../../base/ask-git';
 import { lazy } from '../../base/lazy';
 import { MAX_META_VALUE_BYTES } from '../../base/limits';
 import { shellCommand } from '../../base/shell-quote';
 import { findBranchProblem, formatBranchProblem, toGitProblem } from '../../machine/git/branch-problems';
-import { listFetchRefspecs } from '../../machine/git/config';
 import {
   findDefaultBranch,
-  findMainRemote,
+  findPartlyFetchedRemote,
   isOnDefaultBranchByFiles,
   readCurrentBranch,
 } from '../../machine/git/default-branch';
@@ -43,16 +41,9 @@ import { buildVersionInEffect } from './plan-promotion';
  */
 const DRAFTED_TYPES: readonly EntryType[] = ['decision', 'convention'];
 
-/**
- * Returns a warning if the clone fetches only some branches, which explains a missing default branch. A clone that
- * fetches every branch gets none, because its repository may really have only this one.
- */
-async function describeSingleBranchClone(root: string, askGit: AskGit): Promise<string | undefined> {
-  const remote = await askGit(findMainRemote, root);
-  const refspecs = remote === undefined ? [] : await listFetchRefspecs(root, remote);
-  if (refspecs.length === 0 || refspecs.some((refspec) => refspec.includes('*'))) return undefined;
-  const command = shellCommand`git remote set-branches ${remote ?? ''} "*"`;
-  return `This clone lacks the default branch, so what you share is current at once, even if it isn't merged. To have drafts here, run ${command}, and then fetch.`;
+function describeSingleBranchClone(remote: string): string {
+  const command = shellCommand`git remote set-branches ${remote} "*"`;
+  return `This clone lacks the default branch, so it can't tell when a draft is merged. To get that branch, run ${command}, and then fetch.`;
 }
 
 /** Returns the branch name to record in a draft. It is empty if there is none, or it is too long or like a secret. */
@@ -86,9 +77,13 @@ async function findDraftBranch({
   const problem = await findBranchProblem(root, askGit);
   const warning = problem && formatBranchProblem(problem);
   // Without the default branch, its name is still enough to tell that this is another one.
-  if (defaultBranch === undefined && (await askGit(readBranchSetting, root)) === undefined)
-    return { warning: warning ?? (await describeSingleBranchClone(root, askGit)) };
-  return { branch: toDraftName(branch), warning };
+  if (defaultBranch !== undefined || (await askGit(readBranchSetting, root)) !== undefined)
+    return { branch: toDraftName(branch), warning };
+
+  // If a clone fetches every branch and has no default one, its repository may really have only this one.
+  const remote = await askGit(findPartlyFetchedRemote, root);
+  if (remote === undefined) return { warning };
+  return { branch: toDraftName(branch), warning: warning ?? describeSingleBranchClone(remote) };
 }
 
 /**

@@ -4,6 +4,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import type { AskGit } from '../../base/ask-git';
 import { askAfresh } from './answers';
+import { listFetchRefspecs } from './config';
 import { findGitFailure } from './git-failure';
 import { isOtherProject, readBranchSetting, readSavedBranchSetting } from './project-settings';
 import { PLAIN_LOG } from './query';
@@ -50,6 +51,15 @@ export async function listMainRemoteUrls(cwd: string, askGit: AskGit = askAfresh
   return parseRemoteUrl(written)?.hostname.includes('.') === true ? [written, ...rewritten] : rewritten;
 }
 
+/** Finds the main remote, if the clone fetches only some of its branches. */
+export async function findPartlyFetchedRemote(cwd: string): Promise<string | undefined> {
+  const remote = await findMainRemote(cwd);
+  const refspecs = remote === undefined ? [] : await listFetchRefspecs(cwd, remote);
+  const fetchesAll =
+    refspecs.length === 0 || refspecs.some((refspec) => refspec.includes('refs/heads/*') || refspec.includes('refs/*'));
+  return fetchesAll ? undefined : remote;
+}
+
 export const readMainRemoteUrl = async (cwd: string, askGit?: AskGit): Promise<string | undefined> =>
   (await listMainRemoteUrls(cwd, askGit))[0];
 
@@ -83,7 +93,17 @@ async function readBranchRefs(cwd: string): Promise<BranchFacts['refs']> {
  */
 export async function findDefaultBranch(cwd: string, askGit: AskGit = askAfresh): Promise<DefaultBranch | undefined> {
   const [facts, settingName] = await Promise.all([askGit(readBranchFacts, cwd), askGit(readBranchSetting, cwd)]);
-  return chooseBranch(cwd, facts, settingName, askGit);
+  const branch = await chooseBranch(cwd, facts, settingName, askGit);
+  if (branch === undefined || settingName !== undefined || !isGuess(branch, facts)) return branch;
+  // A clone of just the default branch has the remote's HEAD. In a clone of just `develop`, that name proves nothing.
+  return (await askGit(findPartlyFetchedRemote, cwd)) === undefined ? branch : undefined;
+}
+
+/** Whether a branch was chosen only for lack of a better one, in a repository that has a remote. */
+function isGuess({ ref, name, remoteUrl }: DefaultBranch, { refs, remoteUrls }: BranchFacts): boolean {
+  if (remoteUrl === undefined) return remoteUrls.size > 0;
+  const isRemoteHead = refs.get(`${ref.slice(0, -name.length)}HEAD`)?.target === ref;
+  return !isRemoteHead && name !== 'main' && name !== 'master';
 }
 
 /** Like {@link findDefaultBranch}, but ignores `defaultBranch`, as a code host does. */

@@ -112,17 +112,18 @@ describe('drafts that are withdrawn, accepted early or overtaken (needs Git)', (
     assert.match(text, /The entry is obsolete\. To see what applies, read the ID \d+\./);
   });
 
-  it("says that a change counts at once in a clone that doesn't show the default branch", async () => {
-    const { ada, bob, remote } = await setUp();
-    git(ada, 'push', '-q', 'origin', 'HEAD:try');
-    const single = projectAt(path.join(tempDir(), fixture.project));
-    git(ada, 'clone', '-q', '--single-branch', '--branch', 'try', remote.dir, single.dir);
-    await connect(single, fixture.hub);
-    assert.match(await addRival(single, '--share'), /is current at once.*git remote set-branches origin "\*"/);
-    git(single, 'remote', 'set-branches', 'origin', '*');
-    git(single, 'fetch', '-q');
-    assert.match(await output(single, 'review', 'retire', 'short'), /draft/);
-    assert.doesNotMatch(await output(bob, 'add', 'decision', 'Retry', '-m', 'Try it twice.', '--share'), /at once/);
+  it('shares drafts from a single-branch clone, unless it has the default branch', async () => {
+    const { ada, remote } = await setUp();
+    git(ada, 'push', '-q', 'origin', 'HEAD:try', 'HEAD:develop');
+    for (const branch of ['try', 'develop', 'main']) {
+      const single = projectAt(path.join(tempDir(), fixture.project));
+      git(ada, 'clone', '-q', '--single-branch', '--branch', branch, remote.dir, single.dir);
+      await connect(single, fixture.hub);
+      const report = await output(single, 'add', 'decision', `From ${branch}`, '-m', 'Try it twice.', '--share');
+      assert.equal(report.includes('git remote set-branches origin "*"'), branch !== 'main', report);
+    }
+    const expected = ['current: From main', 'current: Payment timeout', 'draft: From develop', 'draft: From try'];
+    assert.deepEqual(await fixture.readStages(), expected);
   });
 
   const quote = (line: string): string => `For example:\n\n\`\`\`md\n${line}\n\`\`\``;
