@@ -14,7 +14,13 @@ import { isProjectName } from '../../model/entry/entry';
 import { getRuleKey, toRuleEntryId } from '../../model/entry/rule-id';
 import { toSingleLine } from '../../model/entry/untrusted-text';
 import { MAX_RULES, MAX_TOTAL_RULE_SIZE } from '../../rules/base/limits';
-import { type HubRule, isReviewedVersion, type ProjectRuleLog, resolveHubRules } from '../../rules/following/hub-rules';
+import {
+  type HubRule,
+  isReviewedVersion,
+  isVersionInEffect,
+  type ProjectRuleLog,
+  resolveHubRules,
+} from '../../rules/following/hub-rules';
 import {
   createSourceSizeError,
   type FetchedSource,
@@ -144,7 +150,7 @@ export function resolveHubSource(
   if (log.versions.length === 0 && pinnedSource === undefined) {
     notices.push('Run "ctx rules follow" to list the projects that share rules.');
   }
-  const newestVersion = log.versions.findLast((version) => !isReviewed || isReviewedVersion(version));
+  const newestVersion = log.versions.findLast((version) => isVersionInEffect(version, isReviewed));
   const removals = new Map(explainRemovals(log, hubRules, pinnedSource));
   return {
     version: `#${newestVersion?.sequence ?? 0}`,

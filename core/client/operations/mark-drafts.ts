@@ -21,7 +21,6 @@ import { readBranchSetting } from '../../machine/git/project-settings';
 import { findRepositoryRoot } from '../../machine/git/repository';
 import { isFileIgnored } from '../../machine/git/working-files';
 import { type EntryType, type PublishedEntry, utf8Length } from '../../model/entry/entry';
-import { isRuleEntryId } from '../../model/entry/rule-id';
 import { REPLACES_MARKER } from '../../model/fields/markers';
 import { isWithdrawal } from '../../model/lifecycle/draft-ends';
 import { findReplacedReferences } from '../../model/lifecycle/references';
@@ -35,10 +34,7 @@ import type { Plan, Step } from './change';
 import type { LoadedProject } from './loaded-project';
 import { buildVersionInEffect } from './plan-promotion';
 
-/**
- * The types whose new entries are drafts on a branch. New learnings and tasks take effect at once, and rules have a
- * stricter review of their own.
- */
+/** The types whose new entries are drafts on a branch. A rule is a convention. New learnings and tasks take effect at once. */
 const DRAFTED_TYPES: readonly EntryType[] = ['decision', 'convention'];
 
 function describeSingleBranchClone(remote: string): string {
@@ -166,8 +162,8 @@ export async function markDrafts<P extends Plan>(loaded: LoadedProject, plan: P)
   return markUnmerged(loaded, { ...plan, steps });
 }
 
-function mayBecomeDraft({ id, type, version, base, takesEffectNow }: Step): boolean {
-  if (version === undefined || takesEffectNow === true || isRuleEntryId(id)) return false;
+function mayBecomeDraft({ type, version, base, takesEffectNow }: Step): boolean {
+  if (version === undefined || takesEffectNow === true) return false;
   return DRAFTED_TYPES.includes(type) || base !== undefined || version.content.includes(REPLACES_MARKER);
 }
 

@@ -8,9 +8,7 @@
 import { lazy } from '../../base/lazy';
 import { findDefaultBranch, readCurrentBranch } from '../../machine/git/default-branch';
 import { type Branch, listBranches, listStashCommits } from '../../machine/git/revisions';
-import { removeFormatting } from '../../model/context-files/formatting';
 import { getPersonName, getTitle } from '../../model/entry/entry';
-import { isRuleEntryId } from '../../model/entry/rule-id';
 import type { Abandonment, DraftEnd } from '../../model/entry/stage';
 import { DRAFT_LIFETIME_MS, findDraftBranches, findDraftEnds } from '../../model/lifecycle/draft-ends';
 import type { Version } from '../../model/lifecycle/lifecycle';
@@ -18,6 +16,7 @@ import { isRemoval } from '../../model/lifecycle/verdicts';
 import { isDeletedInCommits } from '../history/entry-history';
 import { VIA_NO_FILE } from '../history/provenance';
 import { type DraftEntry, listDrafts, MergedTexts } from '../share-states/drafts';
+import { toPlainText } from '../share-states/plain-text';
 import { readConnection } from '../state/connection-file';
 import type { LoadedProject } from './loaded-project';
 
@@ -77,8 +76,8 @@ class DraftLocator {
 
     // Is it in the working files? That is ignored if the user is still on a branch that has been closed.
     const { content } = (await this.loaded.findItem(entry.id)) ?? {};
-    const fileTexts = content === undefined ? [] : [removeFormatting(content)];
-    const draftText = removeFormatting(draft.content);
+    const fileTexts = content === undefined ? [] : [toPlainText(entry.id, content)];
+    const draftText = toPlainText(entry.id, draft.content);
     const isInFiles = isCheckedOut ? hasDraft(fileTexts) : fileTexts.includes(draftText);
     const isOnClosedBranch = isCheckedOut && draftBranch === undefined;
     if (isInFiles && !isOnClosedBranch) return undefined;
@@ -112,34 +111,39 @@ class DraftLocator {
 
     const { content = '' } = (await this.loaded.findItem(entry.id)) ?? {};
     const mergedTexts = main && (await this.readTip(entry, main.ref, content));
-    return mergedTexts?.includes(removeFormatting(content)) !== true;
+    return mergedTexts?.includes(toPlainText(entry.id, content)) !== true;
   }
 
   /** Lists the local and remote branches whose history has a commit with this text of the entry. */
   private async listBranchesWithText(entry: DraftEntry, plainText: string): Promise<readonly Branch[]> {
-    const history = await this.loaded.getHistory().listCommits(entry, entry.versions, ['--branches', '--remotes']);
-    const matches = history.filter(({ content }) => removeFormatting(content) === plainText);
+    const history = await this.openTip('HEAD').listCommits(entry, ['--branches', '--remotes']);
+    const matches = history.filter(({ content }) => toPlainText(entry.id, content) === plainText);
     const commits = matches.map(({ commit }) => commit);
     return commits.length === 0 ? [] : listBranches(this.loaded.paths.root, commits);
   }
 
   /**
-   * Reads an entry's text at the tip of a ref. Rules aren't read, so only the checkout and the branch's name tell what
-   * became of one.
+   * Reads an entry's text at the tip of a ref.
    * @param content the file's text. An ADR with the same document is returned in that form.
    */
-  private async readTip(entry: DraftEntry, ref: string, content?: string): Promise<readonly string[] | undefined> {
-    if (isRuleEntryId(entry.id)) return undefined;
+  private readTip(entry: DraftEntry, ref: string, content?: string): Promise<readonly string[] | undefined> {
+    return this.openTip(ref).read(entry, content);
+  }
+
+  private openTip(ref: string): MergedTexts {
     const tip = this.tips.get(ref) ?? new MergedTexts(this.loaded.getFolder(), this.loaded.project, ref);
     this.tips.set(ref, tip);
-    return tip.read(entry, content);
+    return tip;
   }
 }
 
 /** Creates a test of whether a branch still has a draft. Text that was never shared is a later edit of it. */
-function createDraftTest({ received }: DraftEntry, draft: Version): (texts: readonly string[] | undefined) => boolean {
-  const otherTexts = new Set(received.map(({ content }) => removeFormatting(content)));
-  otherTexts.delete(removeFormatting(draft.content));
+function createDraftTest(
+  { id, received }: DraftEntry,
+  draft: Version,
+): (texts: readonly string[] | undefined) => boolean {
+  const otherTexts = new Set(received.map(({ content }) => toPlainText(id, content)));
+  otherTexts.delete(toPlainText(id, draft.content));
   return (texts) => {
     if (isRemoval(draft.content)) return texts?.length === 0;
     const text = texts?.[0];

@@ -271,7 +271,7 @@ export async function planAcceptance(
   const item = await loaded.requireItem(change.id);
   const { id, type, title, content, state } = item;
   const name = `"${toSingleLine(title)}"`;
-  if (isRuleEntryId(id))
+  if (isRuleEntryId(id) && (await findDraft(loaded, item)) === undefined)
     throw new HubError('usage', 'A rule applies for as long as its file exists, so there is nothing to accept.');
   if (type === 'task')
     throw new HubError('usage', `${name} is a task.`, { advice: `To reopen it: ctx task reopen ${id}` });

@@ -4,6 +4,7 @@
  */
 
 import type { PublishedEntry } from '../../model/entry/entry';
+import { isRuleEntryId } from '../../model/entry/rule-id';
 import { MERGE_TOOL } from '../../model/entry/stage';
 import { findSecret } from '../../model/protocol/secret-scanner';
 import { getTextForms } from '../../stored-forms/shares/legacy-text';
@@ -49,5 +50,7 @@ export async function planPromotions(loaded: LoadedProject, { isMerged = false }
     return new MergedTexts(folder, loaded.project, 'HEAD', () => Promise.resolve(texts));
   };
   const drafts = await listDrafts(folder, loaded.project, isMerged ? openFiles : undefined);
-  return { steps: drafts.map((draft) => toPromotion(draft, index)).filter((step) => step !== undefined) };
+  // `planMergedRules` publishes the rules from the files, with the commit that they are from.
+  const promotable = isMerged ? drafts.filter(({ id }) => !isRuleEntryId(id)) : drafts;
+  return { steps: promotable.map((draft) => toPromotion(draft, index)).filter((step) => step !== undefined) };
 }

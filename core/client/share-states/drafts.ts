@@ -5,11 +5,13 @@
  */
 
 import { onHubError } from '../../base/errors';
+import { lazy } from '../../base/lazy';
 import { CachedVersions } from '../../machine/cache-db/version-source';
 import { findDefaultBranch } from '../../machine/git/default-branch';
 import { readCommitTime } from '../../machine/git/file-history';
 import { removeFormatting } from '../../model/context-files/formatting';
 import { type EntryType, getTitle } from '../../model/entry/entry';
+import { getRuleEntryId } from '../../model/entry/rule-id';
 import { type Versions, type Version, listOpenDrafts } from '../../model/lifecycle/lifecycle';
 import { isRemoval } from '../../model/lifecycle/verdicts';
 import { listForms, type TextForms } from '../../stored-forms/shares/legacy-text';
@@ -17,6 +19,7 @@ import { findProjectCache } from '../cache/project-cache';
 import { readBranchTip } from '../history/entry-history';
 import { readVersions } from '../outbox/entry-versions';
 import type { HubFolder } from '../state/hub-folder';
+import { toPlainText } from './plain-text';
 import type { ItemFacts } from './project-item';
 import { SharedTexts } from './shared-texts';
 import { listVersionIds, VersionHistory } from './version-base';
@@ -33,6 +36,10 @@ export class MergedTexts {
   private readonly tips = new Map<EntryType, ReturnType<TipReader>>();
   private readonly history: VersionHistory;
   private readonly root: string;
+
+  private readonly openRules = lazy(
+    async () => new (await import('./committed-rule-texts')).CommittedRuleTexts(this.root),
+  );
 
   /** @param readTip returns the branch's entries by ID. By default, they are those of its last commit. */
   constructor(
@@ -53,6 +60,12 @@ export class MergedTexts {
 
   /** @returns the branch's text without formatting, no text if it lacks the entry, or undefined if Git fails */
   async read(item: VersionedItem, content?: string): Promise<readonly string[] | undefined> {
+    const ruleId = getRuleEntryId(item.id);
+    if (ruleId !== undefined) {
+      const ruleTexts = await (await this.openRules()).readTip(ruleId, this.ref);
+      return ruleTexts?.map((text) => toPlainText(ruleId, text));
+    }
+
     const recordTexts = await this.history.listRecordTexts({ ...item, content }, item.versions);
     if (recordTexts.length > 0) {
       const records = await this.history.openRecords();
@@ -70,6 +83,16 @@ export class MergedTexts {
     return forms.flatMap(listForms).map(removeFormatting);
   }
 
+  /** Lists the committed texts of an entry or rule, newest first. */
+  async listCommits(
+    item: VersionedItem,
+    refs: readonly string[],
+  ): Promise<readonly (TextForms & { readonly commit: string })[]> {
+    const ruleId = getRuleEntryId(item.id);
+    if (ruleId === undefined) return this.history.listCommits(item, item.versions, refs);
+    return (await this.openRules()).listCommits(ruleId, refs);
+  }
+
   /** Whether the branch has this text of an entry, or if it is a deletion, has deleted the entry. */
   async has(item: VersionedItem, content: string, texts: SharedTexts): Promise<boolean> {
     const mergedTexts = await this.read(item, content);
@@ -78,15 +101,15 @@ export class MergedTexts {
     if (isRemoval(content)) {
       if (mergedTexts.length > 0) return false;
       // A clone that hasn't fetched for a while also lacks the entry, but none of its commits has had it.
-      const commits = await this.history.listCommits(item, item.versions, [this.ref]);
+      const commits = await this.listCommits(item, [this.ref]);
       return commits.length > 0;
     }
 
-    const plainText = removeFormatting(content);
+    const plainText = toPlainText(item.id, content);
     if (!mergedTexts.includes(plainText)) return false;
 
     const finalVersions = item.versions.filter((version) => texts.getDraft(version) === undefined);
-    const finalTexts = finalVersions.map((version) => removeFormatting(texts.getContent(version) ?? ''));
+    const finalTexts = finalVersions.map((version) => toPlainText(item.id, texts.getContent(version) ?? ''));
     const isRevert = finalTexts.slice(0, -1).includes(plainText);
     if (!isRevert) return true;
 
@@ -107,16 +130,16 @@ export class MergedTexts {
     lastSharedAt: string,
   ): Promise<boolean> {
     // The branch must have had the text in between, which is B in the example.
-    const commits = await this.history.listCommits(item, item.versions, [this.ref]);
+    const commits = await this.listCommits(item, [this.ref]);
     const lastText = finalTexts.at(-1) ?? '';
     const distinctTexts = new Set(commits.flatMap(listForms));
-    if (![...distinctTexts].some((text) => removeFormatting(text) === lastText)) return false;
+    if (![...distinctTexts].some((text) => toPlainText(item.id, text) === lastText)) return false;
     if (countRuns(finalTexts, lastText) === 1) return true;
 
     // The text has changed back and forth several times, so an outdated clone has both texts too. The revert was merged
     // if the branch has returned to this text more often than the shared versions have.
-    const mainline = await this.history.listCommits(item, item.versions, ['--first-parent', this.ref]);
-    const mainlineTexts = mainline.map((commit) => removeFormatting(commit.content));
+    const mainline = await this.listCommits(item, ['--first-parent', this.ref]);
+    const mainlineTexts = mainline.map((commit) => toPlainText(item.id, commit.content));
     if (countRuns(mainlineTexts, plainText) > countRuns(finalTexts, plainText)) return true;
 
     // Some of those changes were squashed or never committed. Check whether the commit that introduced the branch's
@@ -189,7 +212,7 @@ export async function listDrafts(
     const isCorrection = texts.dropLastDrafts(item.versions).at(-1)?.redacted === true;
     const branchTexts = isCorrection ? [] : ((await mergedTexts?.read(item)) ?? []);
     const isReworded =
-      branchTexts.length > 0 && !received.some(({ content }) => branchTexts.includes(removeFormatting(content)));
+      branchTexts.length > 0 && !received.some(({ content }) => branchTexts.includes(toPlainText(item.id, content)));
     drafts.push({
       ...item,
       title: getTitle(newest.content),

@@ -123,7 +123,8 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
   for (const ruleId of [...localRules.keys(), ...deletedRuleIds]) {
     const { rule, content = formatDeletedRuleEntry(ruleId), legacyContents } = localRules.get(ruleId) ?? {};
     const forms = listForms({ content, legacyContents });
-    const newestVersion = hubChains.get(ruleId)?.at(-1);
+    // A draft isn't in effect, so it neither stands in for the merged text nor has to be overridden.
+    const newestVersion = hubChains.get(ruleId)?.findLast(({ meta }) => meta?.draft === undefined);
     const hasSameText = newestVersion !== undefined && forms.includes(newestVersion.content);
     const isPublished = hasSameText && (!isRepository || isReviewedVersion(newestVersion));
     if (isPublished) continue;

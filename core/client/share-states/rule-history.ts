@@ -49,10 +49,13 @@ async function listPresentChanges(query: RuleHistoryQuery, refs: readonly string
   return (await listChanges(query, refs)).filter(([blob]) => !missingBlobs.has(blob));
 }
 
-/** Lists the rule files of the last commit. This is the fallback for a partial clone that lacks older trees. */
-async function listTipFiles({ root, folders }: RuleHistoryQuery): Promise<FileChange[]> {
-  const files = await listCommittedFiles(root, 'HEAD', folders);
-  return files.filter(({ isRegular }) => isRegular).map(({ blob, file }) => [blob, file, 'HEAD']);
+/** Lists the rule files of one commit. This is also the fallback for a partial clone that lacks older trees. */
+async function listTipFiles(
+  { root, folders }: RuleHistoryQuery,
+  [ref = 'HEAD']: readonly string[],
+): Promise<FileChange[]> {
+  const files = await listCommittedFiles(root, ref, folders);
+  return files.filter(({ isRegular }) => isRegular).map(({ blob, file }) => [blob, file, ref]);
 }
 
 async function readHistory(
@@ -107,3 +110,12 @@ export async function readRuleHistory(
   if (history !== undefined || !isCurrentBranch) return history;
   return (await tryReading(listPresentChanges)) ?? tryReading(listTipFiles);
 }
+
+/**
+ * Reads the valid rules of a branch's last commit.
+ * @returns undefined if Git fails
+ */
+export const readRuleTip = (query: RuleHistoryQuery, ref: string): Promise<RuleHistory | undefined> =>
+  listTipFiles(query, [ref])
+    .then((files) => readHistory(query, files))
+    .catch(onHubError(() => undefined));

@@ -5,9 +5,7 @@
 
 import { sha256Hex } from '../../machine/files/sha256';
 import { listStashCommits } from '../../machine/git/revisions';
-import { removeFormatting } from '../../model/context-files/formatting';
 import { getTitle } from '../../model/entry/entry';
-import { getPreviewText } from '../../model/entry/entry-kind';
 import { toRuleEntryId } from '../../model/entry/rule-id';
 import { isRenameOf } from '../../rules/following/source-update';
 import type { Rule } from '../../rules/formats/model';
@@ -20,6 +18,7 @@ import { listUnseenIds } from '../outbox/unseen-versions';
 import { loadLocalRules } from '../rules/rule-files';
 import type { HubFolder } from '../state/hub-folder';
 import { containsNewestVersion } from './committed-version';
+import { removeRuleFormatting } from './plain-text';
 import type { ProjectItem, ItemFacts } from './project-item';
 import { type CommittedRule, readRuleHistory } from './rule-history';
 import { isWithheldRule, locateRule, readRuleVersions, type RuleVersions } from './rule-versions';
@@ -30,12 +29,6 @@ import { containsReformatted, isFromOwnFile, listThroughUndoneVersion } from './
 /** Drops each version that has the same text as the one before it. */
 const dropRepeatedVersions = (chain: readonly EntryVersion[]): EntryVersion[] =>
   chain.filter(({ sha256 }, index) => sha256 !== chain[index - 1]?.sha256);
-
-/** Normalizes the formatting of a rule's prose. Its settings are kept, because every character of a pattern matters. */
-function removeRuleFormatting(content: string): string {
-  const text = getPreviewText('rule', content);
-  return removeFormatting(text) + content.slice(text.length);
-}
 
 /** Returns a commit with its rule in the form in which it was shared. */
 function toSharedForm(commit: CommittedRule, chain: readonly EntryVersion[]): CommittedRule {

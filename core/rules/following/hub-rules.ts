@@ -32,6 +32,10 @@ export interface HubRule {
 export const isReviewedVersion = ({ client, origin }: Pick<StoredEntry, 'client' | 'origin'>): boolean =>
   client === repositoryClientName(origin);
 
+/** Whether followers may get a version. */
+export const isVersionInEffect = (version: StoredEntry, isReviewRequired: boolean): boolean =>
+  isReviewRequired ? isReviewedVersion(version) : version.meta?.draft === undefined;
+
 /**
  * @param isReviewRequired whether to accept only the versions that were published with the repository token
  * @returns the rules, keyed by entry ID
@@ -43,9 +47,7 @@ export function resolveHubRules(
   const rules = new Map<string, HubRule>();
   for (const [ruleId, versions] of groupRuleVersions(log.versions)) {
     const newestVersion = versions.at(-1);
-    const effectiveVersion = versions.findLast((version) =>
-      isReviewRequired ? isReviewedVersion(version) : version.meta?.draft === undefined,
-    );
+    const effectiveVersion = versions.findLast((version) => isVersionInEffect(version, isReviewRequired));
     const isDeleted = effectiveVersion?.content === formatDeletedRuleEntry(ruleId);
     // A flag still applies if the flagged text is published again.
     const flags = versions

@@ -1,0 +1,88 @@
+/** A rule that is shared from a branch reaches its followers only after the merge. */
+
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import { useDraftTeam } from '../../../support/draft-team';
+import { commit, edit, git } from '../../../support/git';
+import type { CliProject } from '../../../support/projects';
+import { json, output } from '../../../support/two-clones';
+
+describe('drafts of rules (needs Git)', () => {
+  const team = useDraftTeam();
+
+  /** Ada has shared and pushed three rules, and is on a new branch. */
+  async function setUp() {
+    const clones = await team.setUp();
+    const { ada } = clones;
+    for (const name of ['edited', 'renamed', 'deleted'])
+      await output(ada, 'add', 'rule', name, `To be ${name}`, '--forbid', `${name}_x`, '--share');
+    commit(ada);
+    git(ada, 'push', '-q');
+    git(ada, 'switch', '-qc', 'try');
+    await output(team.reader, 'rules', 'follow', team.project);
+    return clones;
+  }
+
+  async function readPinned(): Promise<string> {
+    await output(team.reader, 'rules', 'update', team.project);
+    return team.reader.read(`followed/${team.project}.md`);
+  }
+
+  const readPinnedNames = async (): Promise<string[]> => (await readPinned()).match(/(?<=ctx-rule )\w+/g) ?? [];
+
+  async function changeRules(ada: CliProject): Promise<void> {
+    edit(ada, 'rules/edited.md', 'edited_x', 'walrus');
+    fs.renameSync(ada.file('rules/renamed.md'), ada.file('rules/moved.md'));
+    fs.rmSync(ada.file('rules/deleted.md'));
+    await output(ada, 'add', 'rule', 'added', 'To be added', '--share');
+    commit(ada);
+    await output(ada, 'share', '--changed');
+  }
+
+  const countDrafts = async (project: CliProject): Promise<number> =>
+    (await json<{ drafts: unknown[] }>(project, 'status')).drafts.length;
+
+  for (const command of [['sync'], ['share', '--merged']]) {
+    it(`holds every kind of change until "ctx ${command.join(' ')}" finds it merged`, async () => {
+      const { ada, bob } = await setUp();
+      const pinnedBefore = await readPinned();
+      await changeRules(ada);
+      assert.equal(await countDrafts(ada), 5);
+
+      // A teammate on the default branch neither undoes the drafts nor puts them into effect.
+      git(bob, 'pull', '-q');
+      await output(bob, ...command);
+      await output(bob, 'share', '--changed');
+      assert.equal(await readPinned(), pinnedBefore);
+      assert.equal(await countDrafts(ada), 5);
+
+      git(ada, 'push', '-q', 'origin', 'try:main');
+      git(bob, 'pull', '-q');
+      await output(bob, ...command);
+      assert.deepEqual(await readPinnedNames(), ['added', 'edited', 'moved']);
+      assert.match(await readPinned(), /walrus/);
+      assert.equal(await countDrafts(ada), 0);
+      assert.deepEqual((await json<{ states: unknown[] }>(bob, 'status')).states, []);
+    });
+  }
+
+  it("shares the default branch's edit while another branch has a draft", async () => {
+    const { ada, bob } = await setUp();
+    await changeRules(ada);
+    git(bob, 'pull', '-q');
+    await output(bob, 'sync');
+    edit(bob, 'rules/edited.md', 'edited_x', 'penguin');
+    await output(bob, 'share', '--changed');
+    assert.match(await readPinned(), /penguin/);
+    assert.deepEqual(await readPinnedNames(), ['deleted', 'edited', 'renamed']);
+  });
+
+  it('can be withdrawn or accepted', async () => {
+    const { ada } = await setUp();
+    await changeRules(ada);
+    await output(ada, 'withdraw', 'rule:edited');
+    await output(ada, 'accept', 'rule:added');
+    assert.deepEqual(await readPinnedNames(), ['added', 'deleted', 'edited', 'renamed']);
+    assert.doesNotMatch(await readPinned(), /walrus/);
+  });
+});
