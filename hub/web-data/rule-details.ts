@@ -10,7 +10,7 @@ import { toSummarizedRule } from '../../core/rules/formats/rule-summary';
 export function readSharedRule(content: string): SharedRule | undefined {
   const entry = parseRuleEntry(content);
   if (entry === undefined) return undefined;
-  const { rule, problems } = parseRuleFile(entry.text, { file: entry.file, name: entry.name, source: undefined });
+  const { rule, problems } = parseRuleFile(entry.text, { file: entry.file, name: entry.name, isLenient: true });
   if (rule === undefined || problems.some(({ severity }) => severity === 'error')) return undefined;
   return {
     ...toSummarizedRule(rule),

@@ -115,7 +115,7 @@ export async function loadCommittedRules({ repository, commit, folder }: Committ
   const filesPerFolder = await Promise.all(
     listRuleFolders({ config }).map((name) => readRuleFolder(tree, folder, name)),
   );
-  const parsedFolders = parseRuleFolders(filesPerFolder.flat());
+  const parsedFolders = parseRuleFolders(filesPerFolder.flat().map((file) => ({ ...file, isLenient: true })));
   const problems = [...parsedConfig.problems, ...parsedFolders.problems];
 
   const followedTexts = new Map<string, string>();

@@ -81,7 +81,8 @@ async function readHistory(
   const history = new Map<string, CommittedRule[]>();
   for (const { ruleId, blob, commit, ...location } of changes) {
     const bytes = bytesByBlobId.get(blob);
-    const [rule] = bytes === undefined ? [] : parseRuleFolders([{ ...location, read: () => bytes }]).rules;
+    const [rule] =
+      bytes === undefined ? [] : parseRuleFolders([{ ...location, isLenient: true, read: () => bytes }]).rules;
     // A file that is invalid or too large doesn't delete its rule.
     if (rule === undefined && bytesByBlobId.has(blob)) continue;
     const content = rule === undefined ? formatDeletedRuleEntry(ruleId) : formatRuleEntry(rule);

@@ -157,7 +157,7 @@ export const readStatesOfRules = async (folder: HubFolder, rules: ReturnType<typ
 
 function parseSharedRule(content: string): Rule | undefined {
   const ruleEntry = parseRuleEntry(content);
-  return ruleEntry && parseRuleFile(ruleEntry.text, { file: '', name: ruleEntry.name }).rule;
+  return ruleEntry && parseRuleFile(ruleEntry.text, { file: '', name: ruleEntry.name, isLenient: true }).rule;
 }
 
 /** Finds the rule that was never shared and is a deleted rule under a new name. */

@@ -31,7 +31,6 @@ import { readCheckMessage } from '../checks/setting-fields';
 import { compileGlobs, mayBeTwoGlobs, measureGlobs, prefixGlob } from '../patterns/globs';
 import { compilePattern, type Pattern } from '../patterns/patterns';
 import {
-  hasChecks,
   isRuleName,
   type Rule,
   type RuleExamples,
@@ -49,6 +48,7 @@ import {
   GLOB_KEYS,
   hasPatternSetting,
   isKnownSetting,
+  type ProblemLevel,
   resolveAliases,
   RULE_KEYS,
   unwrapChecks,
@@ -65,6 +65,11 @@ export interface RuleLocation {
    * local rule, because a shared or pinned rule's globs already include that folder.
    */
   readonly hasFolderScope?: boolean | undefined;
+  /**
+   * Whether the rule can't be corrected here, as in an old commit. If ctx may have misread it, that is then only a
+   * warning. Defaults to true only for a followed rule.
+   */
+  readonly isLenient?: boolean | undefined;
   /** The line of `file` where the text starts, if the file contains several rules. */
   readonly line?: number | undefined;
 }
@@ -210,7 +215,7 @@ function describeGlobMistake(glob: string): string | undefined {
   return mistake === undefined ? undefined : `"${toSingleLine(glob, 60)}" ${mistake}`;
 }
 
-/** Warns about an unquoted item such as `- match: WIP`. It is read as a pattern, but may be meant as a mapping. */
+/** Reports an unquoted item such as `- match: WIP`. It is read as a pattern, but may be meant as a mapping. */
 function describeAmbiguousPattern(source: string, frontMatter: readonly string[]): string | undefined {
   if (!looksLikeField(source)) return undefined;
   const isUnquotedItem = frontMatter.some((line) => /^\s*-\s+(.*)/s.exec(line)?.[1]?.trim() === source);
@@ -220,11 +225,14 @@ function describeAmbiguousPattern(source: string, frontMatter: readonly string[]
 
 /** Parses a rule file and never throws. Every error is returned as a problem with a file and line number. */
 export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleFile {
-  const { file, name, source, line: firstLine = 1 } = location;
+  const { file, name, source, line: firstLine = 1, isLenient = source !== undefined } = location;
   const problems: RuleProblem[] = [];
   let compiledSize = 0;
-  const reportProblem = (line: number, message: string, severity: RuleSeverity = 'error'): ParsedRuleFile => {
-    problems.push({ file, line: firstLine + line - 1, severity, message });
+  const reportProblem = (line: number, message: string, level: ProblemLevel = 'error'): ParsedRuleFile => {
+    const problem = { file, line: firstLine + line - 1, message };
+    if (level !== 'misread') problems.push({ ...problem, severity: level });
+    else if (isLenient) problems.push({ ...problem, severity: 'warning', kind: 'misread' });
+    else problems.push({ ...problem, severity: 'error' });
     return { rule: undefined, problems, compiledSize };
   };
   if (!isRuleName(name)) return reportProblem(1, `A rule name needs 1 to ${MAX_RULE_NAME_LENGTH} letters or digits.`);
@@ -264,9 +272,9 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
     return setting === undefined ? undefined : tryStep(setting, () => read(setting));
   };
 
-  const warn = (line: number, message: string): void => void reportProblem(line, message, 'warning');
+  const hasCheckSettings = findSettings(...CHECK_KEYS).length > 0;
 
-  const misplacedSetting = findMisplacedSetting(lines, bodyStart);
+  const misplacedSetting = findMisplacedSetting(lines, bodyStart, isCtxRule);
   for (const problem of [...findUnknownSettings(settings, isCtxRule), misplacedSetting]) {
     if (problem !== undefined) reportProblem(problem.line, problem.message, problem.severity);
   }
@@ -275,7 +283,7 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
     const globList = tryStep(setting, () => readSettingGlobs(setting)) ?? [];
     for (const glob of globList) {
       const mistake = describeGlobMistake(glob);
-      if (mistake !== undefined) warn(setting.line, mistake);
+      if (mistake !== undefined) reportProblem(setting.line, mistake, hasCheckSettings ? 'misread' : 'warning');
     }
     return globList;
   };
@@ -309,14 +317,13 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
   const matchesPath =
     scope === 'on-demand' ? () => false : tryStep(globSettings[0], () => compiler.compileGlobs(globs).matches);
 
-  const hasCheckSettings = findSettings(...CHECK_KEYS).length > 0;
   // A top-level `message` is for checks that can't have their own. A pattern's message goes inside its mapping.
   const [messageSetting] = hasCheckSettings && !hasPatternSetting(settings) ? findSettings('message') : [];
   const ruleMessage = messageSetting && tryStep(messageSetting, () => readCheckMessage(messageSetting));
   const readChecks = (kind: CheckKind, setting: RuleSetting): readonly Check[] => {
     patternWarnings.length = 0;
     const settingChecks = kind.read(setting, compiler, ruleMessage);
-    for (const message of patternWarnings) warn(setting.line, message);
+    for (const message of patternWarnings) reportProblem(setting.line, message, 'misread');
     return settingChecks.map((check) => ({ ...check, message: check.message ?? ruleMessage }));
   };
   const checks = CHECK_KINDS.flatMap((kind) => readSetting(kind.name, (setting) => readChecks(kind, setting)) ?? []);
@@ -331,6 +338,12 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
   if (description !== undefined && hasCheckSettings) tryStep(description, () => rejectMapping(description, 'text'));
   const { title, body } = splitTitle(content, description === undefined ? '' : readSettingProse(description));
 
+  if (scope === 'on-demand' && checks.length > 0)
+    reportProblem(
+      1,
+      'The checks never run, because the rule has no globs. Add globs or "alwaysApply: true".',
+      'misread',
+    );
   if (title === '' && hasCheckSettings)
     reportProblem(bodyStart, 'The rule has no text. Add a title below the front matter.');
   if (title === '' || matchesPath === undefined || problems.some((problem) => problem.severity === 'error')) {
@@ -354,8 +367,5 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
     line: firstLine,
   };
 
-  if (scope === 'on-demand' && hasChecks(rule)) {
-    warn(1, 'The checks never run, because the rule has no globs. Add globs or "alwaysApply: true".');
-  }
   return { rule, problems, compiledSize };
 }

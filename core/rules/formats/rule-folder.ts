@@ -8,7 +8,7 @@ import { MAX_RULES, MAX_TOTAL_RULE_SIZE } from '../base/limits';
 import { hasChecks, type Rule, type RuleProblem, RULES_DIR } from './model';
 import { getRuleNameFromPath, parseRuleFile, type RuleLocation } from './rule-file';
 
-export interface RuleFolderFile extends Pick<RuleLocation, 'hasFolderScope'> {
+export interface RuleFolderFile extends Pick<RuleLocation, 'hasFolderScope' | 'isLenient'> {
   /** The path to show in messages. */
   readonly file: string;
   readonly pathInFolder: string;
@@ -42,7 +42,7 @@ export const listSkippedFileProblems = (skippedFiles: readonly SkippedRuleFile[]
       message: `Not read as a rule: ${reason}. Make it a rule in a .md file, or move it out of ${RULES_DIR}.`,
     }));
 
-function readRule({ file, read, hasFolderScope }: RuleFolderFile, name: string, source: string | undefined) {
+function readRule({ file, read, hasFolderScope, isLenient }: RuleFolderFile, name: string, source: string | undefined) {
   const createFailure = (message: string, line = 1) => ({
     rule: undefined,
     compiledSize: 0,
@@ -53,7 +53,7 @@ function readRule({ file, read, hasFolderScope }: RuleFolderFile, name: string, 
     // A rule about merge conflicts may include conflict markers in a code block.
     const conflictLine = findConflictMarkerLine(getTextBeforeFence(text));
     return conflictLine === undefined
-      ? parseRuleFile(text, { file, name, source, hasFolderScope })
+      ? parseRuleFile(text, { file, name, source, hasFolderScope, isLenient })
       : createFailure('Resolve this merge conflict.', conflictLine);
   } catch (error) {
     if (error instanceof HubError) return createFailure(error.message);

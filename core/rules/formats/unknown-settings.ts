@@ -6,7 +6,7 @@ import { CHECK_KINDS, findCheckKind } from '../checks/check-kinds';
 import { splitSettingFields } from '../checks/nested-settings';
 import { PATTERN_FIELDS } from '../checks/pattern-settings';
 import type { RuleSetting } from '../checks/rule-settings';
-import type { RuleProblem } from './model';
+import type { RuleSeverity } from './model';
 
 /** The setting that may group a rule's checks. Its fields are read as if they were at the top level. */
 const CHECKS_KEY = 'checks';
@@ -39,7 +39,17 @@ const EXTENDED_FIELDS: Readonly<Record<string, readonly string[]>> = {
   onlyChangedBy: ['on', 'exceptAuthors'],
 };
 
-type SettingProblem = Omit<RuleProblem, 'file'>;
+/**
+ * A rule is `misread` if ctx can parse it, but probably not as its author meant, so that violations would pass. That
+ * is an error for the author, and a warning for those who can't correct the rule.
+ */
+export type ProblemLevel = RuleSeverity | 'misread';
+
+interface SettingProblem {
+  readonly line: number;
+  readonly severity: ProblemLevel;
+  readonly message: string;
+}
 
 const hasKey = (keys: readonly string[], key: string): boolean =>
   keys.some((knownKey) => knownKey.toLowerCase() === normalizeSettingKey(key));
@@ -77,7 +87,7 @@ function findStrayField({ key, line }: RuleSetting, settings: readonly RuleSetti
     if (hasKind(kind)) return { line, severity: 'error', message: `"${key}" belongs inside ${kind}. Indent it.` };
     const baseKind = findCheckKind(kind)?.extends;
     if (hasKind(baseKind))
-      return { line, severity: 'warning', message: `"${key}" has no effect on ${baseKind}. Use ${kind} instead.` };
+      return { line, severity: 'misread', message: `"${key}" has no effect on ${baseKind}. Use ${kind} instead.` };
   }
   return undefined;
 }
@@ -90,7 +100,7 @@ function findNestedCheck({ key, line, lines }: RuleSetting): SettingProblem | un
   const index = names.findIndex((name) => hasKey(CHECK_KEYS, name));
   if (index === -1) return undefined;
   const message = `"${names[index]}" has no effect inside "${key}". Move it to the start of its line.`;
-  return { line: line + index, severity: 'warning', message };
+  return { line: line + index, severity: 'misread', message };
 }
 
 /** Whether a setting is meant to turn the rule off, such as `enabled: false` or `disabled: true`. */
@@ -104,37 +114,58 @@ interface RuleFacts {
   readonly isCtxRule: boolean;
   readonly hasPattern: boolean;
   readonly hasCheck: boolean;
+  readonly hasSeverity: boolean;
 }
 
-function explainUnknownSetting(
-  setting: RuleSetting,
-  { settings, isCtxRule, hasPattern, hasCheck }: RuleFacts,
-): SettingProblem | undefined {
+function explainUnknownSetting(setting: RuleSetting, facts: RuleFacts): SettingProblem | undefined {
+  const { settings, isCtxRule, hasPattern, hasCheck, hasSeverity } = facts;
   const { key, line } = setting;
   const warn = (message: string): SettingProblem => ({ line, severity: 'warning', message });
+  const misread = (message: string): SettingProblem => ({ line, severity: 'misread', message });
 
   if (isCtxRule && turnsRuleOff(setting))
     return warn(`"${key}" has no effect. To turn a rule off, run "ctx rules off".`);
   if (hasPattern && hasKey(PATTERN_FIELDS, key)) {
     const message = `"${key}" belongs inside forbid or require. Indent it, next to "pattern: '…'".`;
-    return { line, severity: hasKey(NARROWING_FIELDS, key) ? 'error' : 'warning', message };
+    if (hasKey(NARROWING_FIELDS, key)) return { line, severity: 'error', message };
+    return hasKey(['pattern'], key) ? misread(message) : warn(message);
   }
 
   const strayField = findStrayField(setting, settings);
   if (strayField !== undefined) return strayField;
   if (hasCheck && hasKey(['pass', 'fail'], key)) return warn(`"${key}" belongs inside examples. Indent it.`);
-  if (hasKey([CHECKS_KEY], key) && CHECK_FIELD.test(setting.lines.join('\n')))
-    return warn(`"${key}" has no effect. Indent each check below it, without a dash.`);
+
+  const mentionsCheck = CHECK_FIELD.test(setting.lines.join('\n'));
+  if (hasKey([CHECKS_KEY], key) && mentionsCheck)
+    return misread(`"${key}" has no effect. Indent each check below it, without a dash.`);
+  if (hasKey([CHECKS_KEY], key) && isCtxRule && hasSeverity && !hasCheck)
+    return misread(`"${key}" has no check that ctx knows, such as "forbid".`);
 
   const synonym = isCtxRule || hasCheck ? findCanonicalKey(SYNONYMS, key) : undefined;
-  const suggestion = findTypoOf(key, KNOWN_KEYS) ?? synonym;
-  return suggestion === undefined ? undefined : warn(`Unknown setting "${key}". Did you mean "${suggestion}"?`);
+  const suggestion = findTypoOf(key, mentionsCheck ? [...KNOWN_KEYS, CHECKS_KEY] : KNOWN_KEYS) ?? synonym;
+  if (suggestion === undefined) return undefined;
+  const message = `Unknown setting "${key}". Did you mean "${suggestion}"?`;
+  return isMeantForCtx(setting, suggestion, facts) ? misread(message) : warn(message);
+}
+
+/** Whether a key that resembles one of ours is a mistake, and not another tool's setting, such as `requires`. */
+function isMeantForCtx({ lines }: RuleSetting, suggestion: string, facts: RuleFacts): boolean {
+  // None of our checks is a switch, as `required: true` is.
+  const isSwitch = /^(?:true|false)$/i.test(lines.join('').trim());
+  if (isSwitch && suggestion !== 'alwaysApply') return false;
+  if (facts.hasCheck) return true;
+  // Only a rule with checks has these.
+  if (suggestion === 'severity' || suggestion === 'examples') return false;
+  if (facts.isCtxRule) return true;
+  if (suggestion === 'require') return facts.hasSeverity;
+  return suggestion === CHECKS_KEY || CHECK_KEYS.includes(suggestion);
 }
 
 /** @param isCtxRule false for another tool's rule, whose settings may mean something to that tool */
 export function findUnknownSettings(settings: readonly RuleSetting[], isCtxRule: boolean): SettingProblem[] {
   const hasCheck = settings.some(({ key }) => hasKey(CHECK_KEYS, key));
-  const facts = { settings, isCtxRule, hasPattern: hasPatternSetting(settings), hasCheck };
+  const hasSeverity = settings.some(({ key }) => hasKey(['severity'], key));
+  const facts = { settings, isCtxRule, hasPattern: hasPatternSetting(settings), hasCheck, hasSeverity };
 
   const nestedProblems = isCtxRule || hasCheck ? settings.map(findNestedCheck) : [];
   const unknownSettings = settings.filter((setting) => !isKnownSetting(setting));
@@ -150,7 +181,11 @@ const SETTING_IN_TEXT = /^(\w+)(?::(?: *$| +(?:["'[{*]|\S+ *$))| ?= ?["'[])/;
  * text starts with one.
  * @param bodyStart the index of the first line after the front matter
  */
-export function findMisplacedSetting(lines: readonly string[], bodyStart: number): SettingProblem | undefined {
+export function findMisplacedSetting(
+  lines: readonly string[],
+  bodyStart: number,
+  isCtxRule: boolean,
+): SettingProblem | undefined {
   const keys = bodyStart === 0 ? RULE_KEYS : CHECK_KEYS;
   const body = lines.slice(bodyStart).join('\n');
   const [firstBlock] = findFencedCode(body);
@@ -161,7 +196,7 @@ export function findMisplacedSetting(lines: readonly string[], bodyStart: number
     const key = SETTING_IN_TEXT.exec(text)?.[1] ?? '';
     if (!keys.includes(key)) continue;
     const message = `"${key}" has no effect here. Put settings between two "---" lines at the top of the file.`;
-    return { line: bodyStart + index + 1, severity: 'warning', message };
+    return { line: bodyStart + index + 1, severity: isCtxRule ? 'misread' : 'warning', message };
   }
   return undefined;
 }

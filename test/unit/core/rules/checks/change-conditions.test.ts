@@ -194,9 +194,9 @@ describe('conditions in rules about changes', () => {
     ["onlyChangedBy: '*'", /^error .*name or email/],
     ['onlyChangedBy: []', /^error .*name or email/],
     ['requireChange:\n  files: a\n  on: add', /^error .*use alsoChange/],
-    ['requireChange: a\nwhen: b', /^warning .*Use alsoChange/],
+    ['requireChange: a\nwhen: b', /^error .*Use alsoChange/],
     ['forbidChange: { exceptAuthors: bot }', /^error .*use onlyChangedBy/],
-    ['forbidChange: edit\nexceptAuthors: bot', /^warning .*Use onlyChangedBy/],
+    ['forbidChange: edit\nexceptAuthors: bot', /^error .*Use onlyChangedBy/],
     ['forbid: { pattern: a, multiline: true }', /^error .*use multilineForbid/],
     [String.raw`forbid: 'a\nb'`, /^error .*Use multilineForbid/],
   ] as const) {

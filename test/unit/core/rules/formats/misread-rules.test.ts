@@ -42,7 +42,7 @@ describe('front matter in an unusual form', () => {
       ["---\nglobs: '*.ts'\n---\nforbid: bad\n# Title", 4],
     ] as const;
     for (const [text, line] of cases)
-      assert.match(listProblems(text), new RegExp(`^${line} warning .* no effect here`), text);
+      assert.match(listProblems(text), new RegExp(`^${line} error .* no effect here`), text);
   });
 
   it("isn't found in ordinary text", () => {
@@ -126,11 +126,11 @@ describe('settings that ctx could misread', () => {
       ['forbid: [‘a’, ‘b’]', /^2 error .*straight single quotes/],
       ["forbidCommit:\n- r'a'", /^2 error .*straight single quotes/],
       ['require:\n  pattern: a\n  when: ‘b’', /^4 error .*straight single quotes/],
-      ["forbid: '$_GET'", /^2 warning .*dollar sign/],
-      ["require: 'a|${b}'", /^2 warning .*dollar sign/],
-      ["forbid: 'console\\\\.log'", /^2 warning .*backslash/],
-      ["forbid: '\\\\bany\\\\b'", /^2 warning .*backslash/],
-      ["forbid: '\\bcafé\\b'", /^2 warning .*outside ASCII/],
+      ["forbid: '$_GET'", /^2 error .*dollar sign/],
+      ["require: 'a|${b}'", /^2 error .*dollar sign/],
+      ["forbid: 'console\\\\.log'", /^2 error .*backslash/],
+      ["forbid: '\\\\bany\\\\b'", /^2 error .*backslash/],
+      ["forbid: '\\bcafé\\b'", /^2 error .*outside ASCII/],
       ['globs: .ts', /^2 warning .*Write "\*\.ts"/],
       ['exclude: .md', /^2 warning .*Write "\*\.md"/],
       ['globs: src\\*.ts', /^2 warning .*forward slashes/],
@@ -139,22 +139,22 @@ describe('settings that ctx could misread', () => {
       ["globs: '*.[ts,tsx]'", /^2 warning .*\{a,b\}/],
       ["globs: '.*\\.ts'", /^2 warning .*regular expression/],
       ["globs: '^src/'", /^2 warning .*regular expression/],
-      ['check:\n  forbid: a', /^3 warning "forbid" has no effect inside "check"/],
-      ['rules:\n- maxLines: 5', /^3 warning "maxLines" has no effect inside "rules"/],
-      ['description: b\n  forbid: a', /^3 warning "forbid" has no effect inside "description"/],
-      ['globs: b\n  forbid: a', /^3 warning "forbid" has no effect inside "globs"/],
+      ['check:\n  forbid: a', /^3 error "forbid" has no effect inside "check"/],
+      ['rules:\n- maxLines: 5', /^3 error "maxLines" has no effect inside "rules"/],
+      ['description: b\n  forbid: a', /^3 error "forbid" has no effect inside "description"/],
+      ['globs: b\n  forbid: a', /^3 error "forbid" has no effect inside "globs"/],
       ['forbid: a\nenabled: false', /^3 warning .*ctx rules off/],
       ['forbid: a\ndisabled: true', /^3 warning .*ctx rules off/],
-      ['exlude: a', /^2 warning .*"exclude"/],
-      ['checks:\n- forbid: a', /^2 warning .*no effect/],
-      ['checks:\n  forbd: a', /^3 warning .*"forbid"/],
-      ['forbidden: a', /^2 warning .*"forbid"/],
+      ['exlude: a', /^2 error .*"exclude"/],
+      ['checks:\n- forbid: a', /^2 error .*no effect/],
+      ['checks:\n  forbd: a', /^3 error .*"forbid"/],
+      ['forbidden: a', /^2 error .*"forbid"/],
       ['globs: Dockerfile *.yml', /^2 warning .*one glob/],
       ['globs: src/a.ts src/b.ts', /^2 warning .*one glob/],
-      ["forbid: '(?s)a.*b'", /^2 warning .*one line at a time/],
-      ["forbid: 'a[\\s\\S]*b'", /^2 warning .*one line at a time/],
-      ["forbid: '\\r$'", /^2 warning .*never matches/],
-      ['forbid: /debugger/', /^2 warning .*slashes/],
+      ["forbid: '(?s)a.*b'", /^2 error .*one line at a time/],
+      ["forbid: 'a[\\s\\S]*b'", /^2 error .*one line at a time/],
+      ["forbid: '\\r$'", /^2 error .*never matches/],
+      ['forbid: /debugger/', /^2 error .*slashes/],
       ['forbid: a\nskip: tests', /^3 error .*belongs inside/],
       ['forbid: a\nmessage: b', /^3 warning .*belongs inside/],
       ['forbid: a\nfail: a', /^3 warning .*belongs inside/],
@@ -336,6 +336,39 @@ describe('a mapping in the place of a scalar', () => {
   it('warns about an item that may be either, and reads it as a pattern', () => {
     const text = withSettings('forbid:\n  - privileged: true');
     assert.equal(parse(text).rule?.checks[0]?.value, 'privileged: true');
-    assert.match(listProblems(text), /^2 warning All of "privileged: true" is read as one pattern/);
+    assert.match(listProblems(text), /^2 error All of "privileged: true" is read as one pattern/);
+  });
+});
+
+describe('a rule that ctx may have misread', () => {
+  const mistakes = [
+    'checks:\n  forbids: WIP',
+    'check:\n  forbids: WIP',
+    'check: { forbid: WIP }',
+    'forbids: WIP',
+    'severty: error\nforbid: WIP',
+    'forbid:\n  - text: WIP',
+    'forbid: WIP\nglobs: .ts',
+    'forbid: WIP\nalwaysApply: false',
+  ];
+
+  it('is invalid in any rule folder', () => {
+    for (const file of ['.context/rules/a.md', '.claude/rules/a.md'])
+      for (const settings of mistakes) assert.equal(parse(withSettings(settings), file).rule, undefined, settings);
+    assert.equal(parse(withSettings('severity: error\nchecks:\n  prohibit: WIP')).rule, undefined);
+  });
+
+  it('stays valid for a follower, and in an old commit', () => {
+    for (const options of [{ source: 'platform' }, { isLenient: true }]) {
+      for (const settings of mistakes) {
+        const { rule, problems } = parseRuleFile(withSettings(settings), { file: 'a.md', name: 'a', ...options });
+        assert.ok(rule !== undefined && problems.some(({ kind }) => kind === 'misread'), settings);
+      }
+    }
+  });
+
+  it("isn't one that only has another tool's settings", () => {
+    for (const settings of ['requires: [node]', 'required: true', 'path: src', 'example: a', 'globs: .ts'])
+      assert.ok(parse(withSettings(settings), '.cursor/rules/a.mdc').rule, settings);
   });
 });
