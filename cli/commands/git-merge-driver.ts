@@ -7,6 +7,7 @@ import path from 'node:path';
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { CONFLICT_EXIT_CODE } from '../../core/client/project/merge-driver-setup';
+import { isMainFileName } from '../../core/client/project/project-directory';
 import { withFileErrors } from '../../core/machine/files/file-errors';
 import { mergeByLines } from '../../core/machine/git/merge-driver';
 import { requireGit } from '../../core/machine/git/process';
@@ -15,7 +16,6 @@ import { toLf } from '../../core/model/context-files/fields';
 import { mergeContext, type MergeLines, type MergeResult } from '../../core/model/context-files/merge';
 import type { ThreeVersions } from '../../core/model/context-files/merge-matches';
 import { ENTRY_TYPES, type EntryType } from '../../core/model/entry/entry';
-import { getTypeInfo } from '../../core/model/entry/entry-types';
 import { sanitizeLine } from '../common/output';
 
 /** Returns a file's text, unless it isn't UTF-8 text, or has conflict markers that hide where its entries end. */
@@ -69,7 +69,7 @@ export function runMergeDriver(args: readonly string[], io: ProgramIo): number {
   const report = (message: string): void =>
     io.stderr(`ctx: ${sanitizeLine(`${path.relative(io.cwd, targetPath)}: ${message}`)}.\n`);
 
-  const type = ENTRY_TYPES.find((entryType) => getTypeInfo(entryType).file === path.basename(targetPath));
+  const type = ENTRY_TYPES.find((entryType) => isMainFileName(path.basename(targetPath), entryType));
   const [base, ours, theirs] = [baseFile, oursFile, theirsFile].map(readMergeableText);
   if (type === undefined || base === undefined || ours === undefined || theirs === undefined) {
     const outcome = mergeByLines(gitProgram, oursFile, baseFile, theirsFile);

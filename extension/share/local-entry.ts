@@ -4,6 +4,7 @@ import path from 'node:path';
 import * as vscode from 'vscode';
 import { type NewEntry, requireAddedEntry } from '../../core/client/operations/change';
 import { describeConflict } from '../../core/client/project/local-entries';
+import { isMainFile } from '../../core/client/project/project-directory';
 import { COLOR_CODES_NOTICE, losesColorCodes } from '../../core/model/context-files/entry-input';
 import type { ContextEntry } from '../../core/model/context-files/model';
 import { parseContext } from '../../core/model/context-files/parse';
@@ -54,7 +55,7 @@ export async function addLocally(project: Project, entry: NewEntry): Promise<str
 
 /** Saves any unsaved edits to the file that a new entry goes into, to avoid a conflict. */
 async function saveTypeFile({ paths }: Project, type: EntryType): Promise<void> {
-  const document = vscode.workspace.textDocuments.find(({ uri }) => uri.fsPath === paths.files[type]);
+  const document = vscode.workspace.textDocuments.find(({ uri }) => isMainFile(paths, type, uri.fsPath));
   if (document?.isDirty === true) await saveDocument(document);
 }
 

@@ -12,6 +12,7 @@ import type { ProgramIo } from '../../../core/base/program-io';
 import { type ChangeResult, listSharedTexts, type Plan, toError } from '../../../core/client/operations/change';
 import type { Checkout, SendOptions } from '../../../core/client/operations/checkout';
 import { viewOutbox } from '../../../core/client/outbox/outbox-view';
+import { describeUnreadEntryFiles } from '../../../core/client/project/entry-files';
 import { describeHiddenEntries } from '../../../core/client/share-states/overshared-text';
 import type { ProjectItem } from '../../../core/client/share-states/project-item';
 import type { ProjectStates } from '../../../core/client/share-states/project-states';
@@ -127,6 +128,9 @@ export async function runShare(
   const { id, from: sourceFile, changed, rules, merged } = flags;
   const checkout = await openCurrentCheckout({ io }, true);
   const context = { checkout, folder: ensureHubFolder(checkout.paths, io.env), flags, io };
+
+  // With --merged, the plan reports these files.
+  if (merged !== true) for (const message of describeUnreadEntryFiles(checkout.paths)) createNoticePrinter(io)(message);
 
   const modes = [type, id, sourceFile, changed, rules, merged, flags.type];
   if (modes.every((mode) => mode === undefined)) return shareQueued(context);

@@ -13,6 +13,7 @@ import { fetchWithheldRules } from '../../../core/client/follow/withheld-rules';
 import type { OwnDraft } from '../../../core/client/operations/checkout';
 import { promoteDrafts } from '../../../core/client/operations/promote-drafts';
 import { mayHaveDropped, readVersionNames, viewOutbox } from '../../../core/client/outbox/outbox-view';
+import { describeUnreadEntryFiles } from '../../../core/client/project/entry-files';
 import { requireHubProject } from '../../../core/client/setup/reader-project';
 import { isLeftToMirror, needsUserAction } from '../../../core/client/share-states/project-item';
 import { type ProjectStates, usesRules } from '../../../core/client/share-states/project-states';
@@ -103,6 +104,7 @@ async function collectStatus(
   const { env, signal, askGit = askAfresh } = io;
   const paths = await requireHubProject(io.cwd, env);
   const connection = await requireConnection(paths, env);
+  for (const message of describeUnreadEntryFiles(paths)) createNoticePrinter(io)(message);
   const nameWarning = explainWorktreeName(paths, connection.project);
   if (nameWarning !== undefined) createNoticePrinter(io)(`${nameWarning.problem} ${nameWarning.advice}`);
 

@@ -9,7 +9,7 @@ import { toSearchFilter } from '../../reading/search/search-filter';
 import { type EntryQuery, createEntryTest, sortNewestFirst } from '../../reading/view/entry-query';
 import type { EntryView } from '../../reading/view/entry-view';
 import type { IndexedEntry } from '../local-index/indexed-entry';
-import type { ProjectPaths } from '../project/project-directory';
+import { isMainFile, type ProjectPaths } from '../project/project-directory';
 import type { CatalogSource } from './catalog-source';
 import type { RuleMode } from './rule-entries';
 
@@ -28,7 +28,7 @@ export interface Listing {
  */
 export function sortInFileOrder(entries: readonly IndexedEntry[], paths: ProjectPaths): IndexedEntry[] {
   const hasOwnFile = ({ type, file, isRecord }: IndexedEntry): boolean =>
-    isRecord !== true && hasHeadingEntries(type) && file !== paths.files[type];
+    isRecord !== true && hasHeadingEntries(type) && !isMainFile(paths, type, file);
   return ENTRY_TYPES.flatMap((type) => {
     const entriesOfType = entries.filter((entry) => entry.type === type);
     const newestFirst = entriesOfType

@@ -21,6 +21,7 @@ import { parseContext } from '../../model/context-files/parse';
 import { ENTRY_TYPES, type EntryType } from '../../model/entry/entry';
 import { renderField } from '../../model/fields/labels';
 import { getTextForms, type TextForms } from '../../stored-forms/shares/legacy-text';
+import { listMainFiles } from '../project/entry-files';
 import { getLocalId } from '../project/local-entries';
 import { type ProjectPaths, isEntryFileName } from '../project/project-directory';
 import type { HubFolder } from '../state/hub-folder';
@@ -53,9 +54,14 @@ export interface BranchHistory {
   readonly isTruncated: boolean;
 }
 
-const getEntryPaths = ({ files, entryFolders }: ProjectPaths, type: EntryType): readonly string[] => [
-  files[type],
-  entryFolders[type],
+/** Includes the usual spelling, which a commit may have even if the working tree has another. */
+const listMainPaths = (paths: ProjectPaths, type: EntryType): readonly string[] => [
+  ...new Set([...listMainFiles(paths, type), paths.files[type]]),
+];
+
+const getEntryPaths = (paths: ProjectPaths, type: EntryType): readonly string[] => [
+  ...listMainPaths(paths, type),
+  paths.entryFolders[type],
 ];
 
 interface VersionListing {
@@ -88,26 +94,29 @@ const listFolderVersions = async (paths: ProjectPaths, type: EntryType, refs: re
 const toBatchInput = (versions: readonly { readonly blob: string; readonly commit: string }[]): string =>
   versions.map(({ blob, commit }) => `${blob} ${commit}\n`).join('');
 
+async function listMainFileVersions(root: string, file: string, refs: readonly string[]): Promise<VersionListing> {
+  const maxCount = getMaxCommits(file);
+  const batchInput = await listVersionNames(root, toRelativePath(root, file), [ALL_SIDES, ...refs], maxCount);
+  return { batchInput, isTruncated: batchInput.split('\n').length > maxCount };
+}
+
 const listAllVersions: VersionLister = async (paths, type, refs) => {
-  const file = toRelativePath(paths.root, paths.files[type]);
-  const maxCount = getMaxCommits(paths.files[type]);
-  const [mainFileVersions, folderVersions] = await Promise.all([
-    listVersionNames(paths.root, file, [ALL_SIDES, ...refs], maxCount),
+  const [folderVersions, ...listings] = await Promise.all([
     listFolderVersions(paths, type, refs),
+    ...listMainPaths(paths, type).map((file) => listMainFileVersions(paths.root, file, refs)),
   ]);
   return {
-    batchInput: toBatchInput(folderVersions) + mainFileVersions,
-    isTruncated: mainFileVersions.split('\n').length > maxCount,
+    batchInput: toBatchInput(folderVersions) + listings.map(({ batchInput }) => batchInput).join(''),
+    isTruncated: listings.some(({ isTruncated }) => isTruncated),
   };
 };
 
 /** Like `listAllVersions`, but skips the file contents that a partial clone hasn't downloaded. */
 const listPresentVersions: VersionLister = async (paths, type, refs) => {
   const missingBlobs = await listMissingBlobs(paths.root, refs, getEntryPaths(paths, type));
-  const versions = [
-    ...(await listFolderVersions(paths, type, refs)),
-    ...(await listRecentVersions(paths.root, paths.files[type], refs, getMaxCommits(paths.files[type]))),
-  ];
+  const versions = await listFolderVersions(paths, type, refs);
+  for (const file of listMainPaths(paths, type))
+    versions.push(...(await listRecentVersions(paths.root, file, refs, getMaxCommits(file))));
   return { batchInput: toBatchInput(versions.filter(({ blob }) => !missingBlobs.has(blob))), isTruncated: true };
 };
 

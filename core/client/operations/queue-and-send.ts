@@ -29,6 +29,7 @@ import { Outbox, toStoredCopy } from '../outbox/outbox';
 import { sendOutbox } from '../outbox/send-outbox';
 import { readLedger } from '../outbox/share-ledger';
 import { readContextFile, readFileAround } from '../project/context-file';
+import { findMainFile } from '../project/entry-files';
 import { type ProjectPaths, projectPaths } from '../project/project-directory';
 import { readFolderConnection } from '../state/connection-file';
 import { ensureHubFolder, type HubFolder } from '../state/hub-folder';
@@ -311,7 +312,7 @@ async function describeOmittedFooters(paths: ProjectPaths, entries: readonly Pub
   const notices: string[] = [];
   const types = entries.map((entry) => entry.type).filter(hasHeadingEntries);
   for (const type of new Set(types)) {
-    const file = paths.files[type];
+    const file = findMainFile(paths, type);
     // For one new entry, the top of the file is usually enough to show that it has no footer.
     const [firstEntry, secondEntry] = entries;
     const isSingle = firstEntry !== undefined && secondEntry === undefined;

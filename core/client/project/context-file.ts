@@ -31,15 +31,17 @@ import { ENTRY_TYPES, type EntryType } from '../../model/entry/entry';
 import { toLegacyInput } from '../../stored-forms/legacy-input';
 import {
   enableOneFilePerEntry,
+  findMainFile,
   getNewEntryFile,
   hasMainFiles,
   listEntryFiles,
+  listMainFiles,
   startsWithOneFilePerEntry,
   usesOneFilePerEntry,
 } from './entry-files';
 import { createHubDir } from './hub-directory';
 import { installMergeDriver } from './merge-driver-setup';
-import type { ProjectPaths } from './project-directory';
+import { isMainFile, type ProjectPaths } from './project-directory';
 
 export interface ContextFile extends ParsedFile {
   /** The file's metadata when it was read, for detecting a later change. */
@@ -115,7 +117,8 @@ export async function readFileAround(file: string, type: EntryType, id: string):
  */
 export function listContextFiles(paths: ProjectPaths, type: EntryType): readonly string[] {
   const entryFiles = listEntryFiles(paths, type);
-  return hasHeadingEntries(type) ? [...entryFiles.toReversed(), paths.files[type]] : [paths.files[type], ...entryFiles];
+  const mainFiles = listMainFiles(paths, type);
+  return hasHeadingEntries(type) ? [...entryFiles.toReversed(), ...mainFiles] : [...mainFiles, ...entryFiles];
 }
 
 /**
@@ -199,7 +202,7 @@ async function applyUpdate<T>(
       const existingFile = filesByPath.get(file);
       if (text === existingFile?.text) continue;
       // Delete an entry's own file once it is empty.
-      if (text.trim() === '' && file !== paths.files[type]) {
+      if (text.trim() === '' && !isMainFile(paths, type, file)) {
         await fsp.unlink(file).catch(rethrowFileError('delete', file));
         continue;
       }
@@ -232,9 +235,10 @@ export async function getLayout(
   type: EntryType,
 ): Promise<Pick<AddInputsOptions, 'getNewFile' | 'template'>> {
   const isPerEntry = usesOneFilePerEntry(paths) || (await startsWithOneFilePerEntry(paths));
+  const mainFile = findMainFile(paths, type);
   return isPerEntry
     ? { getNewFile: (input) => getNewEntryFile(paths, input), template: '' }
-    : { getNewFile: () => paths.files[type], template: getFileTemplate(type) };
+    : { getNewFile: () => mainFile, template: getFileTemplate(type) };
 }
 
 export interface AddEntriesOptions extends UpdateFileOptions {
@@ -282,10 +286,10 @@ async function tryAddingNewEntry(
   options: UpdateFileOptions,
 ): Promise<AddedEntry | undefined> {
   const { type, id } = input;
-  const isInOneFile = !usesOneFilePerEntry(paths) && listEntryFiles(paths, type).length === 0;
+  const isInOneFile = !usesOneFilePerEntry(paths) && listContextFiles(paths, type).length === 1;
   if (!isInOneFile) return undefined;
 
-  const file = paths.files[type];
+  const file = findMainFile(paths, type);
   const noUpdate = { files: [], changes: [], result: undefined };
   const added = await applyUpdate(paths, type, options, async () => {
     const contents = await readRegularFile(file);
@@ -349,7 +353,7 @@ export async function createContextFiles(
 
   const needsTemplates = !usesOneFilePerEntry(paths) || hasMainFiles(paths);
   for (const type of needsTemplates ? ENTRY_TYPES : []) {
-    const file = paths.files[type];
+    const file = findMainFile(paths, type);
     if (await createIfMissing(file, getFileTemplate(type))) createdFiles.push(file);
   }
   if (createdFiles.length > 0) await syncDirectory(paths.contextDir);

@@ -6,8 +6,10 @@
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
+import { decodeTextFile } from '../../base/decode';
 import { getErrno, toFileError, withFileErrors } from '../../machine/files/file-errors';
 import { ctxHome, type Env, PRIVATE_FILE_MODE } from '../../machine/files/platform';
+import { listDirectory } from '../../machine/files/regular-file';
 import { sha256Hex } from '../../machine/files/sha256';
 import { listRemoteUrls } from '../../machine/git/config';
 import { parseRemoteUrl } from '../../machine/git/remote-url';
@@ -15,7 +17,8 @@ import { findRepositoryRoot } from '../../machine/git/repository';
 import type { EntryInput } from '../../model/context-files/model';
 import { ENTRY_TYPES, sanitizeName, type EntryType } from '../../model/entry/entry';
 import { rejectLinkedFolder } from './hub-directory';
-import { isEntryFileName, type ProjectPaths } from './project-directory';
+import { isEntryFileName, isMainFileName, type ProjectPaths } from './project-directory';
+import { adviseOnStrayFile, isTextFileName, MAX_STRAY_FILE_BYTES, mayBeStrayFile } from './stray-entries';
 
 const README = `# Entries
 
@@ -49,8 +52,23 @@ export async function enableOneFilePerEntry(paths: ProjectPaths): Promise<readon
 }
 
 /** Whether the project has any of `DECISIONS.md`, `LEARNINGS.md`, `CONVENTIONS.md` and `TASKS.md`. */
-export const hasMainFiles = ({ files }: ProjectPaths): boolean =>
-  Object.values(files).some((file) => fs.existsSync(file));
+export const hasMainFiles = (paths: ProjectPaths): boolean =>
+  ENTRY_TYPES.some((type) => fs.existsSync(findMainFile(paths, type)));
+
+/**
+ * Lists a type's main files as they are spelled on disk, or else the one that would be created. On Linux, there can be
+ * several. The usual spelling comes first.
+ */
+export function listMainFiles({ contextDir, files }: ProjectPaths, type: EntryType): readonly string[] {
+  const names = listDirectory(contextDir).filter((name) => isMainFileName(name, type));
+  if (names.length === 0) return [files[type]];
+  const mainFiles = names.toSorted().map((name) => path.join(contextDir, name));
+  return mainFiles.includes(files[type]) ? [...new Set([files[type], ...mainFiles])] : mainFiles;
+}
+
+/** Returns the main file that gets a type's new entries. */
+export const findMainFile = (paths: ProjectPaths, type: EntryType): string =>
+  listMainFiles(paths, type)[0] ?? paths.files[type];
 
 /**
  * Whether a project has no layout yet, and will get this one. A repository with a remote has pull requests, and the
@@ -123,23 +141,27 @@ export function listEntryFiles(paths: ProjectPaths, type: EntryType): readonly s
   return listFiles(folder, isEntryFileName).sort();
 }
 
-const isTextFileName = (name: string): boolean => isEntryFileName(name) || /^[^.].*\.(markdown|mdx|txt)$/i.test(name);
-
 /** Resolves the spelling of a path, because the file system may ignore case. */
 const toRealPath = (file: string): string => (fs.existsSync(file) ? fs.realpathSync.native(file) : file);
 
-/** Warns about a file such as `decisions.md`, which is read on macOS and Windows, but not on Linux. */
-function describeMisnamedMainFiles({ contextDir, files }: ProjectPaths): string[] {
-  const toStem = (file: string): string => path.parse(file).name.toLowerCase();
+/** Warns about a file such as `learning.md`. */
+function describeStrayFiles({ contextDir }: ProjectPaths): string[] {
   const messages: string[] = [];
   for (const dirent of readFolder(contextDir)) {
-    if (!dirent.isFile() || !isTextFileName(dirent.name)) continue;
+    if (!dirent.isFile() || !mayBeStrayFile(dirent.name)) continue;
     const file = path.join(contextDir, dirent.name);
-    const mainFile = Object.values(files).find((candidate) => toStem(candidate) === toStem(file));
-    if (mainFile !== undefined && toRealPath(mainFile) !== toRealPath(file))
-      messages.push(`${file} is not read. Move its entries to ${path.basename(mainFile)}.`);
+    const advice = adviseOnStrayFile(dirent.name, readStrayText(file));
+    if (advice !== undefined) messages.push(`${file} ${advice}`);
   }
   return messages;
+}
+
+function readStrayText(file: string): string {
+  try {
+    return fs.statSync(file).size > MAX_STRAY_FILE_BYTES ? '' : (decodeTextFile(fs.readFileSync(file)) ?? '');
+  } catch {
+    return ''; // The file may be another tool's, and must not stop the command.
+  }
 }
 
 /** Returns a warning for each file in `.context` that looks like an entry file but isn't read. */
@@ -152,7 +174,7 @@ export function describeUnreadEntryFiles(paths: ProjectPaths): readonly string[]
   const messages = listFiles(toRealPath(paths.entriesDir), isTextFileName)
     .filter((file) => !isEntryFile(file))
     .map((file) => `${file} is not read. An entry file must end in .md and be in one of these folders: ${folderList}.`);
-  return [...describeMisnamedMainFiles(paths), ...messages];
+  return [...describeStrayFiles(paths), ...messages];
 }
 
 /** Keeps paths well below the Windows limit of 260 characters. */

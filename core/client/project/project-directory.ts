@@ -41,6 +41,13 @@ export function projectPaths(root: string): ProjectPaths {
  */
 export const isEntryFileName = (name: string): boolean => /^(?!\.|readme\.md$).*\.md$/i.test(name);
 
+/** Whether a file directly in `.context` is a type's main file. Letter case doesn't matter, as on macOS and Windows. */
+export const isMainFileName = (name: string, type: EntryType): boolean =>
+  name.toLowerCase() === getTypeInfo(type).file.toLowerCase();
+
+export const isMainFile = ({ contextDir }: ProjectPaths, type: EntryType, file: string): boolean =>
+  path.dirname(file) === contextDir && isMainFileName(path.basename(file), type);
+
 const endsSearch = (dir: string, home: string): boolean => dir === path.resolve(home) || isRepositoryRoot(dir);
 
 /** Finds the nearest folder that contains `.context`. The search stops at the repository root or home folder. */

@@ -9,7 +9,7 @@ import { getEntryTime } from '../../model/entry/entry-time';
 import { readLabelKey } from '../../model/fields/labels';
 import { getField } from '../../model/fields/parse';
 import type { EntryView } from '../../reading/view/entry-view';
-import type { ProjectPaths } from '../project/project-directory';
+import { isMainFile, type ProjectPaths } from '../project/project-directory';
 
 /**
  * Returns the time when a line was written. If the date has no time of day, this function uses the end of that day or
@@ -42,7 +42,7 @@ export async function readReviewDates(
   entries: readonly EntryView[],
 ): Promise<(entry: EntryView) => number | undefined> {
   const undatedEntries = entries.filter(needsGit);
-  const isInMainFile = ({ type, file }: EntryView): boolean => file === paths.files[type];
+  const isInMainFile = ({ type, file }: EntryView): boolean => isMainFile(paths, type, file ?? '');
   const blameByFile = new Map<string, readonly CommittedLine[]>();
   for (const file of new Set(undatedEntries.filter(isInMainFile).map((entry) => entry.file)))
     blameByFile.set(file, await ignoreGitError(readCommittedLines(file)));

@@ -12,7 +12,8 @@ import { groupBy } from '../../../core/base/group-by';
 import { describeDuplicateId } from '../../../core/client/project/duplicate-ids';
 import { type ImportHistory, parseImportHistory } from '../../../core/client/project/import-history';
 import { getLocalId } from '../../../core/client/project/local-entries';
-import { CONTEXT_DIR, isEntryFileName } from '../../../core/client/project/project-directory';
+import { isMainFileName, CONTEXT_DIR, isEntryFileName } from '../../../core/client/project/project-directory';
+import { adviseOnStrayFile, MAX_STRAY_FILE_BYTES, mayBeStrayFile } from '../../../core/client/project/stray-entries';
 import { isInThemeFolder } from '../../../core/documents/records/formats/source-locations';
 import { isInFolder } from '../../../core/documents/records/paths';
 import { parseText } from '../../../core/model/context-files/add-inputs';
@@ -111,6 +112,16 @@ async function createMoveFinder(files: TipFiles, unreadFiles: readonly string[])
   };
 }
 
+async function listStrayFiles(files: TipFiles, topFiles: readonly string[]): Promise<FileProblem[]> {
+  const candidates = topFiles.filter((file) => mayBeStrayFile(path.posix.basename(file)));
+  const problems: FileProblem[] = [];
+  for (const [file, read] of await files.read(candidates, MAX_STRAY_FILE_BYTES)) {
+    const advice = adviseOnStrayFile(path.posix.basename(file), tryRead(read)?.toString() ?? '');
+    if (advice !== undefined) problems.push({ file, message: `It ${advice}` });
+  }
+  return problems;
+}
+
 function findCopyPaths(items: readonly TipItem[], history: ImportHistory): ReadonlyMap<string, string> {
   const copyPaths = new Map<string, string>();
   for (const item of items) {
@@ -136,6 +147,7 @@ export async function readTipEntries(files: TipFiles, project: string): Promise<
 
   // Read each type's main file, and the files in its folder. Hidden files are ignored.
   const unreadFiles = new Set(files.paths.filter((file) => isInFolder(file, ENTRIES_DIR) && !file.includes('/.')));
+  const topFiles = files.paths.filter((file) => path.posix.dirname(file) === CONTEXT_DIR);
   const allItems: TipItem[] = [];
   for (const type of ENTRY_TYPES) {
     const folder = getEntryFolder(type);
@@ -145,7 +157,11 @@ export async function readTipEntries(files: TipFiles, project: string): Promise<
     const entryFiles = [...unreadFiles].filter(
       (file) => file.startsWith(`${folder}/`) && (isEntryFileName(path.posix.basename(file)) || files.isLink(file)),
     );
-    for (const [file, read] of await files.read([getMainFile(type), ...entryFiles], MAX_TIP_BYTES)) {
+    const mainFiles = new Set([
+      getMainFile(type),
+      ...topFiles.filter((file) => isMainFileName(path.posix.basename(file), type)),
+    ]);
+    for (const [file, read] of await files.read([...mainFiles, ...entryFiles], MAX_TIP_BYTES)) {
       unreadFiles.delete(file);
       const onDoubt = (message: string): void => reportDoubt(type, { file, message });
       const onProblem = (message: string): void => void problems.push({ file, message });
@@ -169,6 +185,7 @@ export async function readTipEntries(files: TipFiles, project: string): Promise<
   // Report the documents that are left. An entry that seems deleted may have been moved to one of them.
   const misplacedFiles = [...unreadFiles].filter((file) => DOCUMENT_FILE.test(file));
   for (const file of misplacedFiles) problems.push({ file, message: MISPLACED_MESSAGE });
+  problems.push(...(await listStrayFiles(files, topFiles)));
   const findMove = await createMoveFinder(files, [...misplacedFiles, ...files.paths.filter(isInThemeFolder)]);
 
   // Of identical copies of an entry, the first is used. Different texts with one ID are all left out.
