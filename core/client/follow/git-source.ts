@@ -22,7 +22,7 @@ import {
 } from '../../rules/following/source-update';
 import { parseRulesConfig } from '../../rules/formats/config';
 import { getFollowedFile } from '../../rules/formats/followed-file';
-import { RULES_CONFIG_FILE, RULES_DIR } from '../../rules/formats/model';
+import { describeMisreadRule, RULES_CONFIG_FILE, RULES_DIR } from '../../rules/formats/model';
 import { getRuleNameFromPath } from '../../rules/formats/rule-file';
 import { parseRuleFolders } from '../../rules/formats/rule-folder';
 import type { FetchContext } from './hub-source';
@@ -259,8 +259,10 @@ async function readRules(
   if (selectedFiles.some(({ file }) => !parsedFiles.has(file))) throw createSourceSizeError();
 
   const errorsByName = new Map<string, string>();
-  for (const { file, line, severity, message } of parsedFolders.problems) {
+  for (const problem of parsedFolders.problems) {
+    const { file, line, severity, message } = problem;
     const name = selectedFiles.find((ruleFile) => ruleFile.file === file)?.name ?? '';
+    notices.push(...describeMisreadRule(name, [problem]));
     if (severity === 'error') errorsByName.set(name, `${toSingleLine(file)}:${line}: ${message}`);
   }
 

@@ -29,6 +29,7 @@ import {
   type SourceSettings,
 } from '../../rules/following/source-update';
 import { getFollowedFile, type PinnedSource } from '../../rules/formats/followed-file';
+import { describeMisreadRule } from '../../rules/formats/model';
 import { parseRuleEntry } from '../../rules/formats/rule-entry';
 import { parseRuleFile } from '../../rules/formats/rule-file';
 import type { ProjectPaths } from '../project/project-directory';
@@ -140,6 +141,7 @@ export function resolveHubSource(
     } else if (folder === '.' || entry.file.startsWith(`${folder}/`)) {
       const location = { file: getFollowedFile(source.name), name: entry.name, source: source.name };
       const { rule, problems, compiledSize } = parseRuleFile(entry.text, location);
+      notices.push(...describeMisreadRule(ruleName, problems));
       totalSize += compiledSize;
       if (totalSize > MAX_TOTAL_RULE_SIZE) throw createSourceSizeError();
       if (rule === undefined) errorsByName.set(ruleName, problems.at(-1)?.message ?? 'The rule has no text.');

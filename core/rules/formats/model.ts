@@ -54,8 +54,8 @@ export interface RuleProblem {
   readonly line: number;
   readonly severity: RuleSeverity;
   readonly message: string;
-  /** Set unless the problem is in the rules themselves. */
-  readonly kind?: 'unchecked-file' | 'index';
+  /** Set unless the problem is in the rules themselves, or `misread` if it would be an error for the rule's author. */
+  readonly kind?: 'unchecked-file' | 'misread' | 'index';
   /** The list that the example is in, if the problem is an example with the wrong result. */
   readonly exampleList?: 'pass' | 'fail';
 }
@@ -92,3 +92,9 @@ export const refersToRule = (reference: string, rule: Rule): boolean =>
 /** @param names IDs or names, in lowercase. Undefined selects every rule. */
 export const isNamedRule = (rule: Rule, names: readonly string[] | undefined): boolean =>
   names === undefined || names.some((name) => refersToRule(name, rule));
+
+/** Tells a follower about the rules that may let violations pass, which only their source can correct. */
+export const describeMisreadRule = (name: string, problems: readonly RuleProblem[]): string[] =>
+  problems
+    .filter(({ kind }) => kind === 'misread')
+    .map(({ message }) => `"${name}" may not work as intended. Tell its authors: ${message}`);

@@ -5,6 +5,7 @@
 
 import { mirrorPassMutants } from './mirrors.mjs';
 import { operationsMutants } from './operations.mjs';
+import { projectMutants } from './projects.mjs';
 import { replyMutants } from './replies.mjs';
 import { restoreMutants } from './restores.mjs';
 import { signInMutants } from './sign-in.mjs';
@@ -27,6 +28,7 @@ export const mutants = [
   ...signInMutants,
   ...operationsMutants,
   ...mirrorPassMutants,
+  ...projectMutants,
   ...teamMutants,
   ...restoreMutants,
   ...replyMutants,

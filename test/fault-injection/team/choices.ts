@@ -66,9 +66,9 @@ export function allowWithReplacement(model: Model, folder: FolderName, replaceme
 
 /** A learning counts at once until the default branch has had it. */
 const needsMerge = (model: Model, history: History, topic: Topic): boolean =>
-  KINDS[topic] === 'learning'
-    ? model.getNewest(topic)?.isDraft === true || history.list(topic, 'origin/main', 'main').length > 0
-    : KINDS[topic] === 'decision';
+  KINDS[topic] !== 'learning' ||
+  model.getNewest(topic)?.isDraft === true ||
+  history.list(topic, 'origin/main', 'main').length > 0;
 
 /** Runs a command or a tool call, and records what the user chose to share with it. */
 export async function recordSharing(

@@ -1,4 +1,4 @@
-/** What may count for readers: the default branch decides, and whatever else is shared about a decision is a draft. */
+/** What may count for readers: the default branch decides, and whatever else is shared about a decision or rule is a draft. */
 
 import { isRemoval, isSameText, type Text } from './texts';
 

@@ -96,12 +96,10 @@ describe('ctx check --fix', () => {
     'invalid YAML': [exception('rule: env\n - x'), /error in \.context\/rules\.yml/],
     'a misspelled exception': [exception('rule: evn\n    paths: [a.go]'), /names no existing rule/],
     'an invalid rule': [rule('frozen', 'forbidChange: edti'), /error in .*frozen/],
-    'a misspelled forbidChange': [rule('frozen', "globs: '*.go'\nforbidChnage: edit"), /warning in .*frozen/],
+    'a misspelled forbidChange': [rule('frozen', "globs: '*.go'\nforbidChnage: edit"), /error in .*frozen/],
     'an invalid onlyChangedBy': [rule('frozen', 'onlyChangedBy: { author: bot }'), /error in .*frozen/],
-    'a misspelled onlyChangedBy': [rule('frozen', "globs: '*.go'\nonlyChnagedBy: bot"), /warning in .*frozen/],
-    'a misspelled exclude': [rule('env', 'exlude: a.go\nforbid: { pattern: os, fix: t }'), /warning in .*env/],
+    'a misspelled onlyChangedBy': [rule('frozen', "globs: '*.go'\nonlyChnagedBy: bot"), /error in .*frozen/],
     'a misspelled forbidChange beside another check': [rule('frozen', 'forbid: x\nforbidChnage: edit'), /frozen/],
-    'a mistaken negated glob': [rule('env', "globs: ['*', '!.go']\nforbid: { pattern: os, fix: t }"), /warning in/],
     'a PostScript file': [{ 'a.go': '%!PS-Adobe-3.0\nos.A\n' }, /binary/],
     'a failing example': [rule('env', 'forbid: { pattern: os, fix: t }\nexamples: { pass: cost }'), /examples/],
     'conflict markers': [{ 'a.go': '<<<<<<<<<< ours\r\nos.A\r\n==========\r\n>>>>>>>>>> theirs\r\n' }, /conflict/],
@@ -114,12 +112,21 @@ describe('ctx check --fix', () => {
     it(`skips a file because of ${name}`, () =>
       assertSkips(createRuleProject({ ...FIX, 'a.go': 'os.A\n', ...files }), ['a.go'], reason));
 
+  it('fixes nothing with a rule that it may have misread', async () => {
+    for (const mistake of ['exlude: a.go', "globs: ['*', '!.go']"]) {
+      const files = rule('env', `${mistake}\nforbid: { pattern: os, fix: t }`);
+      const project = createRuleProject({ ...files, 'a.go': 'os.A\n' });
+      assert.equal((await project.ctx(['check', '--all', '--fix'])).code, 1);
+      assert.equal(readProjectFile(project, 'a.go'), 'os.A\n');
+    }
+  });
+
   it('fixes a file despite mistakes that have nothing to do with it', async () => {
     const project = createRuleProject({
-      ...rule('env', "globs: ['*.go', '.ts']\nforbid: { pattern: os, fix: t }\nmessage: Use t\nlevel: high"),
+      ...rule('env', "globs: '*.go'\nforbid: { pattern: os, fix: t }\nmessage: Use t"),
       ...rule('broken', "forbid: '('"),
       ...rule('prose', 'exlude: docs'),
-      ...rule('frozen', 'globs: db/\nforbidChange: edit\nlevel: high'),
+      ...rule('frozen', 'globs: db/\nforbidChange: edit'),
       ...exception('rule: broken'),
       'a.go': 'os.A\n',
     });

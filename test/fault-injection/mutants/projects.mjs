@@ -1,0 +1,42 @@
+// Mutants of how a project starts, and of which of its files and rules count. See mutants.mjs for the format.
+
+const CLI = 'test/integration/cli';
+
+export const projectMutants = [
+  {
+    name: 'layout: a new project with a remote keeps each type in one file',
+    tests: [`${CLI}/setup/one-file-per-entry.test.ts`],
+    grep: 'is the default',
+    edits: [['startsWithOneFilePerEntry', '.length > 0', '.length < 0']],
+  },
+  {
+    name: 'names: two unrelated repositories become one project',
+    tests: [`${CLI}/setup/projects.test.ts`],
+    grep: 'its own name',
+    edits: [['ClientAdmin.checkNameIsFree', 'repositories.includes(repository)', 'true']],
+  },
+  {
+    name: 'drafts: a single-branch clone shares nothing as a draft',
+    tests: [`${CLI}/branches/draft-endings.test.ts`],
+    grep: 'single-branch clone',
+    edits: [['findDraftBranch', 'remote === undefined', 'true']],
+  },
+  {
+    name: 'drafts: followers get the draft of a rule',
+    tests: [`${CLI}/branches/rule-drafts.test.ts`],
+    grep: 'while another branch has a draft',
+    edits: [['isVersionInEffect', 'version.meta?.draft === undefined', 'true']],
+  },
+  {
+    name: 'rules: a misread rule stays valid',
+    tests: ['test/unit/core/rules/formats/misread-rules.test.ts'],
+    grep: 'is invalid in any rule folder',
+    edits: [['parseRuleFile', 'else if (isLenient)', 'else if (true)']],
+  },
+  {
+    name: 'files: a main file is read in only one letter case',
+    tests: [`${CLI}/writing/misnamed-files.test.ts`],
+    grep: 'any letter case',
+    edits: [['listMainFiles', 'names.length === 0', 'true']],
+  },
+];
