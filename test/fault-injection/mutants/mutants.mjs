@@ -1310,7 +1310,7 @@ export const mutants = [
     name: 'following: followers get drafts that are not on the main branch',
     tests: ['test/integration/cli/rules/share-rules.test.ts'],
     grep: 'count only',
-    edits: [['resolveHubRules', 'isReviewRequired ? isReviewed', 'false ? isReviewed']],
+    edits: [['isVersionInEffect', 'isReviewRequired ? isReviewed', 'false ? isReviewed']],
   },
   {
     name: 'following: a source that the token cannot read looks empty',

@@ -103,7 +103,7 @@ describe('unusual states of Git (needs Git)', () => {
     ['rule', 'rules/money.md', ['rule', 'money', 'Never use FLOAT or NUMERIC', '--forbid', 'FLOAT']],
     ['learning', 'LEARNINGS.md', ['learning', 'Rounding', '-m', 'Never use FLOAT or NUMERIC']],
   ] as const)
-    it(`shares a ${kind} as it was merged after a review, and over an open branch's edit only if that is a draft`, async () => {
+    it(`shares a ${kind} as it was merged after a review, and over an open branch's edit, which is a draft`, async () => {
       const { ada, bob } = await team.setUp();
       const review = (branch: string, from: string, to: string): void => {
         git(bob, 'fetch', '-q');
@@ -137,7 +137,7 @@ describe('unusual states of Git (needs Git)', () => {
       edit(bob, file, 'Never store', 'Never ever store');
       push(bob);
       git(bob, 'fetch', '-q');
-      assert.deepEqual(await readStates(bob), [kind === 'rule' ? 'diverged' : 'edited']);
+      assert.deepEqual(await readStates(bob), ['edited']);
     });
 
   it('offers to share an entry that was reverted and merged again, in every clone', async () => {

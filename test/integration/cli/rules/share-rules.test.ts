@@ -156,8 +156,8 @@ describe('rules on a hub (needs Git)', () => {
     git(source, 'checkout', '-qb', 'feature');
     retitle(source, 'Second');
     writeRule(source, 'new', '# New\n');
-    succeeded(await source.ctx(['share', '--rules']));
     commit(source);
+    succeeded(await source.ctx(['share', '--merged']));
     git(source, 'checkout', '-q', 'main');
     succeeded(await source.ctx(['share', '--changed']));
     retitle(outdated, 'Based on the first');
@@ -182,7 +182,7 @@ describe('rules on a hub (needs Git)', () => {
     assert.equal((await runJson<{ entries: object[] }>(source, 'share', '--rules')).entries.length, 3);
     assert.match(await assertNoChange(shop, 0, 'rules', 'update', '--check'), /draft of "changelog" by ada@desk/);
     git(source, 'checkout', '-q', 'main');
-    assert.equal(await runJob(), 2, 'the job restates the edited and the deleted rule');
+    assert.equal(await runJob(), 0, 'the job leaves the drafts open');
     await assertNoChange(shop, 0, 'rules', 'update');
     git(source, 'merge', '-q', 'feature');
     assert.equal(await runJob('--depth', '1'), 3);

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { useDraftTeam } from '../../../support/draft-team';
 import { commit, edit, git } from '../../../support/git';
-import { output } from '../../../support/two-clones';
+import { json, output } from '../../../support/two-clones';
 
 const formatLearning = (title: string): string =>
   `# Learnings\n\n## [2026-03-14-093000] ${title}\n\n**Lesson**: Keep the freezer on.\n`;
@@ -29,7 +29,17 @@ describe('misnamed entry files (needs Git)', () => {
     await output(ada, 'share', '--changed');
     git(ada, 'push', '-q', 'origin', 'try:main');
     await output(ada, 'sync');
-    assert.match(await output(team.reader, 'show', `${team.project}/Payment timeout`), /^(?![^]*draft)[^]*sixty/i);
+    const { entries } = await json<{ entries: { content: string; draft?: unknown }[] }>(
+      team.reader,
+      'list',
+      'decision',
+      '--project',
+      team.project,
+    );
+    assert.deepEqual(
+      entries.map(({ content, draft }) => [content.includes('sixty'), draft]),
+      [[true, undefined]],
+    );
   });
 
   it('are named by status, share and doctor if they have entries and are not read', async () => {

@@ -333,9 +333,9 @@ describe('a mapping in the place of a scalar', () => {
     }
   });
 
-  it('warns about an item that may be either, and reads it as a pattern', () => {
+  it('rejects an item that may be either, until it is quoted', () => {
     const text = withSettings('forbid:\n  - privileged: true');
-    assert.equal(parse(text).rule?.checks[0]?.value, 'privileged: true');
+    assert.deepEqual(listValues("forbid:\n  - 'privileged: true'"), ['privileged: true']);
     assert.match(listProblems(text), /^2 error All of "privileged: true" is read as one pattern/);
   });
 });

@@ -150,12 +150,12 @@ describe('rule files', () => {
     assert.match(parse(withSettings('forbid: a\nForbid: b')).problems[0]?.message ?? '', /twice/);
   });
 
-  it('warns about a misspelled setting, and accepts the settings of other tools', () => {
+  it('rejects a misspelled setting, and accepts the settings of other tools', () => {
     const { rule, problems } = parse(withSettings('tags: [a]\nseverity: high\nfrobid: a'));
-    assert.ok(rule);
+    assert.equal(rule, undefined);
     assert.deepEqual(
       problems.map(({ line, severity }) => [line, severity]),
-      [[4, 'warning']],
+      [[4, 'error']],
     );
   });
 
