@@ -128,8 +128,7 @@ const CLIENT_INTERFACE: Readonly<Record<string, string>> = {
   outbox: 'build-version outbox-view',
   project: `
     code-file context-file duplicate-ids entry-files guideline-sources hub-directory ignored-files import-history
-    local-entries merge-driver-setup new-records project-directory project-file project-name searched-files
-    stray-entries`,
+    local-entries merge-driver-setup new-records project-directory project-file project-name searched-files`,
   records: 'find-project load-records record-bytes',
   review: 'change-decisions check-log review unmerged-work',
   rules: `

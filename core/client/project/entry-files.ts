@@ -7,6 +7,7 @@ import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { decodeTextFile } from '../../base/decode';
+import { adviseOnStrayFile, MAX_STRAY_FILE_BYTES } from '../../integrations/import/stray-entries';
 import { getErrno, toFileError, withFileErrors } from '../../machine/files/file-errors';
 import { ctxHome, type Env, PRIVATE_FILE_MODE } from '../../machine/files/platform';
 import { listDirectory } from '../../machine/files/regular-file';
@@ -17,8 +18,13 @@ import { findRepositoryRoot } from '../../machine/git/repository';
 import type { EntryInput } from '../../model/context-files/model';
 import { ENTRY_TYPES, sanitizeName, type EntryType } from '../../model/entry/entry';
 import { rejectLinkedFolder } from './hub-directory';
-import { isEntryFileName, isMainFileName, type ProjectPaths } from './project-directory';
-import { adviseOnStrayFile, isTextFileName, MAX_STRAY_FILE_BYTES, mayBeStrayFile } from './stray-entries';
+import {
+  isEntryFileName,
+  isMainFileName,
+  isTextFileName,
+  mayBeStrayFile,
+  type ProjectPaths,
+} from './project-directory';
 
 const README = `# Entries
 

@@ -5,7 +5,7 @@ import { HubError } from '../../base/errors';
 import { isDirectory, walkUp } from '../../machine/files/folders';
 import { findNamingRoot, findRepositoryRoot, isRepositoryRoot } from '../../machine/git/repository';
 import { transliterate } from '../../machine/lookup/typed-names';
-import { toProjectName, type EntryType } from '../../model/entry/entry';
+import { ENTRY_TYPES, toProjectName, type EntryType } from '../../model/entry/entry';
 import { mapEntryTypes, getTypeInfo } from '../../model/entry/entry-types';
 
 export const CONTEXT_DIR = '.context';
@@ -47,6 +47,13 @@ export const isMainFileName = (name: string, type: EntryType): boolean =>
 
 export const isMainFile = ({ contextDir }: ProjectPaths, type: EntryType, file: string): boolean =>
   path.dirname(file) === contextDir && isMainFileName(path.basename(file), type);
+
+export const isTextFileName = (name: string): boolean =>
+  isEntryFileName(name) || /^[^.].*\.(markdown|mdx|txt)$/i.test(name);
+
+/** Whether a file directly in `.context` could have entries that ctx doesn't read. */
+export const mayBeStrayFile = (name: string): boolean =>
+  isTextFileName(name) && !ENTRY_TYPES.some((type) => isMainFileName(name, type));
 
 const endsSearch = (dir: string, home: string): boolean => dir === path.resolve(home) || isRepositoryRoot(dir);
 

@@ -42,7 +42,7 @@ export async function readReviewDates(
   entries: readonly EntryView[],
 ): Promise<(entry: EntryView) => number | undefined> {
   const undatedEntries = entries.filter(needsGit);
-  const isInMainFile = ({ type, file }: EntryView): boolean => isMainFile(paths, type, file ?? '');
+  const isInMainFile = ({ type, file }: EntryView): boolean => isMainFile(paths, type, file);
   const blameByFile = new Map<string, readonly CommittedLine[]>();
   for (const file of new Set(undatedEntries.filter(isInMainFile).map((entry) => entry.file)))
     blameByFile.set(file, await ignoreGitError(readCommittedLines(file)));

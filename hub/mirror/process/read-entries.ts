@@ -12,10 +12,15 @@ import { groupBy } from '../../../core/base/group-by';
 import { describeDuplicateId } from '../../../core/client/project/duplicate-ids';
 import { type ImportHistory, parseImportHistory } from '../../../core/client/project/import-history';
 import { getLocalId } from '../../../core/client/project/local-entries';
-import { isMainFileName, CONTEXT_DIR, isEntryFileName } from '../../../core/client/project/project-directory';
-import { adviseOnStrayFile, MAX_STRAY_FILE_BYTES, mayBeStrayFile } from '../../../core/client/project/stray-entries';
+import {
+  isMainFileName,
+  mayBeStrayFile,
+  CONTEXT_DIR,
+  isEntryFileName,
+} from '../../../core/client/project/project-directory';
 import { isInThemeFolder } from '../../../core/documents/records/formats/source-locations';
 import { isInFolder } from '../../../core/documents/records/paths';
+import { adviseOnStrayFile, MAX_STRAY_FILE_BYTES } from '../../../core/integrations/import/stray-entries';
 import { parseText } from '../../../core/model/context-files/add-inputs';
 import { findHiddenTextProblems } from '../../../core/model/context-files/diagnose';
 import { isDerivedId } from '../../../core/model/context-files/model';

@@ -4,18 +4,11 @@ import { parseText } from '../../model/context-files/add-inputs';
 import { ENTRY_TYPES, type EntryType } from '../../model/entry/entry';
 import { getTypeInfo } from '../../model/entry/entry-types';
 import { findTypoOf } from '../../rules/base/misspellings';
-import { isEntryFileName, isMainFileName } from './project-directory';
 
 export const MAX_STRAY_FILE_BYTES = 4 * 1024 * 1024;
 
 /** Matches a dated heading, an ID comment or a task's date, at least one of which every entry that ctx writes has. */
 const ENTRY_MARK = /^#{1,6} +\[\d{4}-\d\d-\d\d|<!-- ctx:id=|#added:\d{4}/m;
-
-export const isTextFileName = (name: string): boolean =>
-  isEntryFileName(name) || /^[^.].*\.(markdown|mdx|txt)$/i.test(name);
-
-export const mayBeStrayFile = (name: string): boolean =>
-  isTextFileName(name) && !ENTRY_TYPES.some((type) => isMainFileName(name, type));
 
 function isNamedAfter(name: string, type: EntryType): boolean {
   const words = name.toLowerCase().match(/\p{L}+/gu) ?? [];
