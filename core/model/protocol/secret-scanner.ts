@@ -8,15 +8,8 @@ import { groupBy } from '../../base/group-by';
 import type { PublishedEntry } from '../entry/entry';
 import { removeAllInvisible } from '../entry/untrusted-text';
 import { LINK_SECRET } from './browser-sign-in';
-import {
-  blankImageData,
-  isJqFilter,
-  isKeyName,
-  isPlaceholder,
-  isSamplePassword,
-  isSecretVariable,
-  isTypedId,
-} from './example-values';
+import { findLogins } from './connection-strings';
+import { blankImageData, isJqFilter, isKeyName, isPlaceholder, isSecretVariable, isTypedId } from './example-values';
 import { isAnchor, isLabeledId, isNameTemplate, isPodName, isResourceName } from './generated-names';
 import { INVITATION_CODE } from './invitation';
 import { isHarmlessLinkPart, isInGoogleDocumentLink } from './link-values';
@@ -45,6 +38,8 @@ const SECRET_FORMATS = [
   { kind: 'a Discord webhook', pattern: 'discord(?:app)?\\.com/api/webhooks/\\d{5,20}/[\\w-]{20}' },
   { kind: 'a Discord token', pattern: `${WORD_START}[MNO][\\w-]{23,25}\\.[\\w-]{6}\\.[\\w-]{27}` },
   { kind: 'a Teams webhook', pattern: 'webhook\\.office\\.com/webhookb2/[\\w-]{20}' },
+  { kind: 'a Mattermost webhook', pattern: '/hooks/(?![a-z]{26})[a-z\\d]{26}(?![\\w-])' },
+  { kind: 'a Rocket.Chat webhook', pattern: '/hooks/[A-Za-z\\d]{17,24}/[A-Za-z\\d]{40}' },
   { kind: 'a Stripe key', pattern: `${WORD_START}[rs]k_(?:live|test|prod)_[A-Za-z0-9]{10}|whsec_[A-Za-z0-9+/]{20}` },
   { kind: 'a Google API key', pattern: 'AIza[\\w-]{30}' },
   { kind: 'a Google secret', pattern: `GOCSPX-[\\w-]{20}|${WORD_START}ya29\\.[\\w-]{20}|${WORD_START}1//0[\\w-]{30}` },
@@ -307,15 +302,8 @@ function* findPrivateKeys(text: string): Generator<Finding> {
   }
 }
 
-const URL_PASSWORD = /:\/\/([^\s/:@?#"'`<>]{0,200}):([^\s/@"'`<>]{1,200})@/g;
-
 function* findUrlPasswords(text: string): Generator<Finding> {
-  for (const { index: offset, 0: login, 1: user = '', 2: password = '' } of findMatches(text, URL_PASSWORD)) {
-    const end = offset + login.length;
-    const host = text.slice(end, end + MAX_CONTEXT_LENGTH);
-    if (password === user || isPlaceholder(password) || isSamplePassword(password, host)) continue;
-    yield { kind: 'a URL with a password', offset, end };
-  }
+  for (const login of findLogins(text)) yield { kind: 'a URL with a password', ...login };
 }
 
 function* findSecretValues(text: string): Generator<Finding> {

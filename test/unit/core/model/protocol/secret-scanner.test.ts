@@ -23,6 +23,36 @@ describe('secrets', () => {
     for (const [form, times] of missed) assert.ok(times / (3 * SEEDS.length) < 0.1, form);
   });
 
+  it("include the password of a connection string in each driver's syntax, and the address of a chat's webhook", () => {
+    const password = ['Blu3', 'Falcon9'].join('');
+    const hook = ['q3vk8xwm1tby7', 'ulp9rcn5dhs9g'].join('');
+    const texts = `app:PW@tcp(db:3306)/shop | app:winter@tcp(db)/shop | app:a@b/PW@unix(/run/mysql.sock)/shop
+      | DSN="app:PW@(db:3306)/shop" | app:PW@/shop | app:PW@db:5432/shop | app:PW@db.example.org/shop
+      | jdbc:oracle:thin:app/PW@db.example.org:1521/shop | jdbc:oracle:thin:app/winter@shop | sqlplus -s app/winter@shop
+      | app/winter@db:1521/shop | app/winter@//db/shop | app/PW@db.example.org | app/PW@(DESCRIPTION=(ADDRESS=
+      | postgres://app:PW/3x@db.example.org/shop | mysql://app:/PW@db/shop | redis://:a/PW/@cache:6379
+      | amqp://app:42/PW@broker.example.org | https://app:PW/3x@git.example.org/shop
+      | https://chat.example.org/hooks/${hook} | http://chat:8065/team/hooks/${hook}.
+      | https://chat.example.org/hooks/${hook.slice(0, 24)}/${hook}${hook}`;
+    for (const text of texts.replaceAll('PW', password).split(/\s+\| /))
+      assert.deepEqual(
+        findSecrets(inEntry(text)).map(({ line }) => line),
+        [3],
+        text,
+      );
+  });
+
+  it('do not include an address without a password, or one that only resembles a connection string', () => {
+    const texts = `deploy@tcp(db.example.org:3306)/shop user:password@tcp(db)/shop app:$DB_PASS@tcp(db)/shop
+      root:admin@tcp(127.0.0.1:3306)/shop jdbc:oracle:thin:@db:1521/shop jdbc:oracle:thin:user/password@db:1521/shop
+      http://localhost:3000/@ada/posts https://example.org:8443/users/ada@example.org http://api:8080/ada@example.org
+      http://host:port/ada@example.org file://C:/Users/ada@example.org/notes docker://registry.example.org:5000/app@sha256:12
+      mailto:ada2@example.org sip:1001@example.org:5060 user:ada@example.org actions/checkout@v4 org/Repo2@v1.2.x
+      ada/bob@example.org HTTP/web1.example.org@EXAMPLE.ORG git+ssh://git@example.org:org/repo@release/1
+      https://chat.example.org/hooks/xxxxxxxxxxxxxxxxxxxxxxxxx1 src/hooks/useimperativehandleexample.ts`;
+    for (const text of texts.split(/\s+/)) assert.equal(findSecret(inEntry(text)), undefined, text);
+  });
+
   it('are not reported in clean text', () => {
     for (const text of CLEAN_TEXTS) assert.equal(findSecret(inEntry(text)), undefined, text);
   });
