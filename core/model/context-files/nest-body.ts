@@ -6,6 +6,8 @@
 
 import { findLineSpans, type HeadingBlock } from '../../base/blocks';
 import { HubError } from '../../base/errors';
+import { renderField } from '../fields/labels';
+import { getField } from '../fields/parse';
 import { findHeadingId, renderIdComment } from './comments';
 import { findContentEnd, isSeparator } from './entry-bounds';
 import { hasBracketedDate } from './entry-headings';
@@ -112,7 +114,14 @@ export const nestBody = (body: string, entryLevel = ENTRY_LEVEL): string =>
  */
 export function nestInput(input: EntryInput): EntryInput {
   if (!hasHeadingEntries(input.type)) return input;
-  const fields = Object.entries(input.fields).map(([name, value]) => [name, nestBody(value)] as const);
+  const fields = Object.fromEntries(Object.entries(input.fields).map(([name, value]) => [name, nestBody(value)]));
   const body = separateStatus(nestBody(input.body ?? ''));
-  return { ...input, body: body === '' ? undefined : body, fields: Object.fromEntries(fields) };
+  const { status = '', ...otherFields } = fields;
+  const field = renderField('status', status);
+
+  // Fields follow the body. If the status would be read there as that of an option, it goes above the body.
+  const isTakenForOption = status !== '' && getField(`Title\n\n${body}\n\n${field}`, 'status') === undefined;
+  if (isTakenForOption && body !== '')
+    return { ...input, body: separateStatus(`${field}\n\n${body}`), fields: otherFields };
+  return { ...input, body: body === '' ? undefined : body, fields };
 }

@@ -1,14 +1,13 @@
 /**
- * Keeps the text below an entry's status from changing its stage. The parser takes everything up to the next field as
- * the status, so a heading "### Rejected" there would retire the entry. Changing the parser would change the
- * stages of existing entries, so ctx avoids writing such a text.
+ * Keeps the text below an entry's status from changing its stage. The parser takes everything up to the next field or
+ * heading as the status, because a history may follow it. So a paragraph "Rejected: cron" there would retire the entry.
  */
 
 import type { MarkdownBlock } from '../../base/blocks';
 import type { Field } from '../fields/fields';
 import { renderField, renderLabel } from '../fields/labels';
 import { parseEntryText } from '../fields/parse';
-import { classifyField, classifyStatusText } from '../fields/status';
+import { classifyField, classifyStatusText, HISTORY_TITLE } from '../fields/status';
 import { findDate } from './dates';
 import { toLf } from './fields';
 import { detectLineEnding } from './insert';
@@ -16,9 +15,6 @@ import { buildOutline, getHeadingText } from './outline';
 
 /** A stand-in title, because the functions that read an entry's fields expect one above the body. */
 const TITLE = 'Title\n\n';
-
-/** Matches a heading above a status's history, such as "Status history" or "Changelog". */
-const HISTORY_TITLE = /^(?:status|(?:status )?history|changelog):?$/i;
 
 /** Matches what comes before a line's first real word, such as `- 2027-01-15: ` or `**Update:** `. */
 const LINE_PREFIX = /^\P{L}*(?:update\P{L}+)?/iu;
@@ -82,10 +78,10 @@ const hasVisibleText = (text: string): boolean =>
  * Moves the status and its history to the end, if the text below them could be misread. Where the status can't move, a
  * `**Details**:` label ends it. In these examples, `/` separates paragraphs:
  *
- *     Use Redis. / **Status**: Accepted / ### Rejected / Cron.
- *       -> Use Redis. / ### Rejected / Cron. / **Status**: Accepted
- *     **Status**: Accepted / ### Rejected / Cron.
- *       -> **Status**: Accepted / **Details**: / ### Rejected / Cron.
+ *     Use Redis. / **Status**: Accepted / Rejected: cron.
+ *       -> Use Redis. / Rejected: cron. / **Status**: Accepted
+ *     **Status**: Accepted / Rejected: cron.
+ *       -> **Status**: Accepted / **Details**: / Rejected: cron.
  *
  * @param body the text below an entry's heading
  * @param oldBody that text before an edit. A status keeps the paragraphs that it had there.

@@ -2,6 +2,7 @@
 
 import { blankFencedCode } from '../../base/code-fence';
 import type { Field } from './fields';
+import { isRejection } from './status-kinds';
 
 const HEADING = /^(#{2,6}) (.*)/;
 const OPTION_TITLE =
@@ -11,6 +12,9 @@ const VERDICT = /^(?:Retired(?: on |, )|Superseded by \()/i;
 
 export const startsOption = (line: string): boolean => OPTION_TITLE.test(HEADING.exec(line)?.[2]?.slice(0, 100) ?? '');
 
+/** Matches the title of a section that lists several options. */
+const PLURAL_TITLE = /(?:option|alternative|candidate)s\b/i;
+
 /** An option's status is the first one below its heading, or below a subheading of a section such as "Alternatives". */
 export function findOptionStatuses(text: string, fields: readonly Field[]) {
   const statuses = fields.filter(({ key, valueStart }) => key === 'status' && !VERDICT.test(text.slice(valueStart)));
@@ -19,6 +23,7 @@ export function findOptionStatuses(text: string, fields: readonly Field[]) {
   const optionStatuses = new Set<Field>();
   let optionsStart: number | undefined;
   let optionLevel = 0;
+  let optionCount = 0;
   let next = 0;
   for (const [position, heading] of headings.entries()) {
     const [line, marks = ''] = heading;
@@ -30,9 +35,19 @@ export function findOptionStatuses(text: string, fields: readonly Field[]) {
     optionsStart ??= index;
     while ((statuses[next]?.span.start ?? Infinity) < index) next++;
     const status = statuses[next];
-    // ctx adds the entry's fields below its text, so a lone status in the last section may be the entry's.
-    const end = headings[position + 1]?.index ?? (optionStatuses.size === 0 ? index : text.length);
-    if (status !== undefined && status.span.start < end) optionStatuses.add(status);
+    const isOneOption = !PLURAL_TITLE.test(line);
+    if (isOneOption) optionCount++;
+    const end = headings[position + 1]?.index;
+    if (status === undefined || status.span.start >= (end ?? text.length)) continue;
+
+    // An entry's fields are usually below its text, so a lone status in the last section may be the entry's. It isn't
+    // if it opens the section, or rejects the only option.
+    const isOptionStatus =
+      end !== undefined ||
+      optionStatuses.size > 0 ||
+      text.slice(index + line.length, status.span.start).trim() === '' ||
+      (isOneOption && optionCount === 1 && isRejection(status.value.split('\n', 1).join('')));
+    if (isOptionStatus) optionStatuses.add(status);
   }
 
   return { optionStatuses, optionsStart: optionStatuses.size === 0 ? undefined : optionsStart };

@@ -9,7 +9,6 @@ import { blankFencedCode } from '../../base/code-fence';
 import { lazy } from '../../base/lazy';
 import type { Field } from './fields';
 import { buildLabelPattern } from './labels';
-import { startsOption } from './option-statuses';
 import { isAmendment, isPartialReplacement, markPartialReplacement } from './partial-replacement';
 import { markReplacementLimits } from './replacement-limits';
 import * as words from './status-words';
@@ -300,10 +299,14 @@ const namesSuccessor = (value: string): boolean =>
     isPartialReplacement(text.slice(0, MAX_SCAN_LENGTH)),
   );
 
-function getTextBeforeOptions(text: string): string {
-  const lines = text.slice(0, MAX_SCAN_LENGTH).split('\n');
-  const end = lines.findIndex((line) => startsOption(line));
-  return end === -1 ? text : lines.slice(0, end).join('\n').trim();
+/** Matches the title of a heading above a status's history, such as "Status history" or "Changelog". */
+export const HISTORY_TITLE = /^(?:status|(?:status )?history|changelog):?$/i;
+
+/** A status ends at the next heading, unless that continues its history. A heading that comes first is the status. */
+function getTextBeforeHeading(text: string): string {
+  const headings = [...text.slice(0, MAX_SCAN_LENGTH).matchAll(/\n {0,3}#{1,6}[ \t](.*)/g)];
+  const end = headings.find(([, title = '']) => !HISTORY_TITLE.test(title.trim()))?.index;
+  return end === undefined ? text : text.slice(0, end).trim();
 }
 
 /**
@@ -329,7 +332,7 @@ const addReplacementLimits = (status: string): string =>
     : status;
 
 export const classifyField = (text: string, field: Field): DeclaredStage | undefined =>
-  classifyStatusText(addReplacementLimits(getTextBeforeOptions(getProse(text, field))));
+  classifyStatusText(addReplacementLimits(getTextBeforeHeading(getProse(text, field))));
 
 const isSuccessorField = (text: string, field: Field): boolean =>
   SUCCESSOR_FIELD_NAME.test(field.name) &&

@@ -147,7 +147,7 @@ describe('writing in a terminal (needs a pseudoterminal)', () => {
     // The entry's own text is unchanged, and the section is below its status.
     type('None.\n\n**Status**: Accepted', '## Rejected\n\nA cron job.');
     succeeded(await answer(start(['share', '--changed']), [/"Rejected" isn't.*Join it/s, 'y\r']));
-    assert.match(getNewest(), /### Rejected\n\nA cron job\.\n\n\*\*Status\*\*: Accepted$/);
+    assert.match(getNewest(), /\*\*Status\*\*: Accepted\n\n### Rejected\n\nA cron job\.$/);
   });
 
   it('offers to share an edit, and asks before deleting and retiring', async () => {

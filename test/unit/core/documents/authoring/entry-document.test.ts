@@ -154,9 +154,9 @@ describe("an entry's document", () => {
 
     it('moves the status down with its history, and only if that text could be misread', () => {
       const status = '**Status**: Proposed\n\n- 2026-01-01: Proposed\n- 2026-02-01: Accepted';
-      assert.equal(append(`Why.\n\n${status}`, '## Rejected'), `Title\n\nWhy.\n\n### Rejected\n\n${status}`);
-      assert.equal(append(`Why.\n\n${status}`, '## Cost'), `Title\n\nWhy.\n\n${status}\n\n### Cost`);
-      assert.equal(append(status, '## Rejected'), `Title\n\n${status}\n\n**Details**:\n\n### Rejected`);
+      assert.equal(append(`Why.\n\n${status}`, 'Rejected: cron.'), `Title\n\nWhy.\n\nRejected: cron.\n\n${status}`);
+      assert.equal(append(`Why.\n\n${status}`, '## Rejected'), `Title\n\nWhy.\n\n${status}\n\n### Rejected`);
+      assert.equal(append(status, 'Rejected: cron.'), `Title\n\n${status}\n\n**Details**:\n\nRejected: cron.`);
     });
 
     it('leaves a status history, and what the status already had, where it is', () => {

@@ -55,16 +55,6 @@ describe('the sections that follow an entry', () => {
       }
     });
 
-  it('are joined above the status, if readers would take them for a part of it', () => {
-    for (const lineEnding of ['\n', '\r\n']) {
-      const build = (middle: string): string => `${FILE}${middle}\n\n---\n\n${NEXT}`.replaceAll('\n', lineEnding);
-      const text = build('**Status**: Accepted\n\n## Rejected\n\nCron.');
-      const [tail] = listTails(text);
-      assert.ok(tail);
-      assert.equal(applySplice(text, joinSections(text, tail)), build('### Rejected\n\nCron.\n\n**Status**: Accepted'));
-    }
-  });
-
   it("include one that was typed above the entry's own fields, which the parser takes for an entry", () => {
     for (const [head, rest] of [
       [FILE, 'In steps.\n\n### First\n\nStaging.\n\n**Status**: Accepted'],

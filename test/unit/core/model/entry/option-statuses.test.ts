@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { applySplices } from '../../../../../core/model/context-files/insert';
 import { setMetadataFields } from '../../../../../core/model/context-files/metadata-fields';
+import { nestInput } from '../../../../../core/model/context-files/nest-body';
 import { parseContext } from '../../../../../core/model/context-files/parse';
 import { getDeclaredStage } from '../../../../../core/model/entry/status';
 import { setStatusField } from '../../../../../core/model/fields/edit';
@@ -17,6 +18,16 @@ describe("an option's status", () => {
     ['current', '### Option 1\n\n**Status:** Proposed\n\n### Option 2\n\n**Status:** Rejected'],
     ['current', '### Alternatives considered\n\n#### Kafka\n\n**Status**: Rejected\n\n### Outcome\n\nSQS'],
     ['current', '**Status**: Accepted\n\n### Option A\n\nRejected, because it is slow.'],
+    ['current', '**Status**: Accepted\n\n### Rejected\n\nMongoDB'],
+    ['current', '**Status**: Accepted\n#### Deprecated APIs\n\nRejected'],
+    ['proposed', '**Status**: Proposed\n\n### Accepted risks\n\nAccepted'],
+    ['obsolete', '**Status**: Accepted\n\n### History\n\n- Deprecated\n\n### Notes'],
+    ['current', 'Cron overlaps.\n\n### Option B: cron\n\n**Status**: Rejected'],
+    ['current', '### Option A\n\nSQS\n\n### Option B\n\n**Status**: Deprecated\n\nCron overlaps.'],
+    ['current', '### Option B: cron\n\nIt overlaps.\n\n**Status**: Rejected'],
+    ['current', '### Alternatives\n\n#### Cron\n\nIt overlaps.\n\n**Status:** Abgelehnt'],
+    ['obsolete', '### Alternatives\n\nCron, and Kafka.\n\n**Status**: Rejected'],
+    ['proposed', '### Option B: cron\n\nIt overlaps.\n\n**Status**: Proposed'],
     ['proposed', `**Status**: Proposed\n\n${OPTIONS}`],
     ['obsolete', `${OPTIONS}\n\n**Status**: Deprecated`],
     ['obsolete', `${OPTIONS}\n\n### Outcome\n\n**Status**: Rejected`],
@@ -43,6 +54,17 @@ describe("an option's status", () => {
       assert.equal(setStatus(retired, ''), toFile(OPTIONS));
       assert.equal(setStatus(toFile(OPTIONS), ''), toFile(OPTIONS));
     });
+
+  it('is never what ctx writes as the status of a new entry', () => {
+    const input = {
+      type: 'decision',
+      title: 'Pick',
+      body: '## Option B\n\nCron.',
+      fields: { status: 'Rejected' },
+    } as const;
+    const { body, fields } = nestInput({ ...input, id: 'pick', date: '2026-03-14' });
+    assert.deepEqual([body, fields], ['**Status**: Rejected\n\n### Option B\n\nCron.', {}]);
+  });
 
   it('survives deleting the entry', () => {
     assert.equal(getField(`Pick\n\n${OPTIONS}`, 'status'), undefined);
