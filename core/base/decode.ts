@@ -59,9 +59,3 @@ export function normalizeNewlines(text: string): string {
 export const expandIndentTabs = (text: string): string =>
   // With the `m` flag, `^` would also match after U+2028, which YAML reads as text.
   text.replaceAll(/(?:^|[\r\n])[ \t]+/g, (indent) => indent.replaceAll('\t', '    '));
-
-/** Returns the line number of the first Git conflict marker. */
-export function findConflictMarkerLine(text: string): number | undefined {
-  const index = text.split('\n').findIndex((line) => /^(?:<{7}|>{7}) /.test(line));
-  return index === -1 ? undefined : index + 1;
-}

@@ -22,6 +22,7 @@ import { escapeInline, type Outline, outlineRecord } from '../../documents/recor
 import { locateStatuses } from '../../documents/records/writing/status-style';
 import { describeEnglishStatus } from '../../documents/records/writing/status-wording';
 import { toRelativePath } from '../../machine/files/relative-path';
+import { findConflictMarkerLine } from '../../model/context-files/conflict-markers';
 import { getDeclaredStage } from '../../model/entry/status';
 import type { StatusKind } from '../../model/fields/status-kinds';
 import type { EntryReference } from '../../model/lifecycle/references';
@@ -29,7 +30,7 @@ import { listNeighbors, splitRecordPath } from '../records/numbering';
 import type { ProjectItem } from '../share-states/project-item';
 import type { RecordEdit, Step, Verdict } from './change';
 import type { LoadedProject } from './loaded-project';
-import { formatPath, hasConflictStart, isMarkdown, previewRecords, readRecordText } from './record-files';
+import { formatPath, isMarkdown, previewRecords, readRecordText } from './record-files';
 import { readNeighbors } from './record-neighbors';
 import { deferRetirement, planPartialChange, toStep } from './share-rules';
 
@@ -108,7 +109,8 @@ function toEdit(
   if (!isMarkdown(record.path)) throw createStatusError(record, "isn't Markdown, the only format that ctx writes");
   if (record.key !== '') throw createStatusError(record, 'holds several ADRs');
   const previousText = readRecordText(root, record.path);
-  if (hasConflictStart(previousText)) throw createStatusError(record, 'has a merge conflict', 'Resolve it first.');
+  if (findConflictMarkerLine(previousText) !== undefined)
+    throw createStatusError(record, 'has a merge conflict', 'Resolve it first.');
 
   const mention = successor && toMention(successor, record.path);
   const baseText = mention === undefined ? previousText : removeSupersedes(previousText, mention);

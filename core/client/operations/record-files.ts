@@ -25,9 +25,6 @@ import type { LoadedProject } from './loaded-project';
 const MAX_SHOWN_PATH = 300;
 export const formatPath = (file: string): string => toSingleLine(file, MAX_SHOWN_PATH);
 export const isMarkdown = (file: string): boolean => /\.(?:mdx?|markdown)$/i.test(file);
-/** Whether a line starts a merge conflict, as `<<<<<<< HEAD` does. The other markers may be missing. */
-export const hasConflictStart = (text: string): boolean => /^<{7} /m.test(text);
-
 /**
  * @returns the absolute path
  * @throws HubError `cannot_create` if it leaves the project or passes a symbolic link

@@ -15,9 +15,10 @@ import type { Neighbor } from '../../documents/records/writing/style';
 import { withFileErrors } from '../../machine/files/file-errors';
 import { listDirectory } from '../../machine/files/regular-file';
 import { findRepositoryRoot } from '../../machine/git/repository';
+import { findConflictMarkerLine } from '../../model/context-files/conflict-markers';
 import { toLf } from '../../model/context-files/fields';
 import { splitRecordPath } from '../records/numbering';
-import { formatPath, hasConflictStart, isMarkdown, readRecordText } from './record-files';
+import { formatPath, isMarkdown, readRecordText } from './record-files';
 
 const { posix } = path;
 /** Only the latest records are read, because older ones may follow a style that the team has left. */
@@ -96,7 +97,7 @@ export function readTemplate(root: string, folder: string, home = folder): strin
   if (file === undefined) return undefined;
 
   const text = readLinkedText(root, file);
-  if (outlineRecord(text).sections.length > 0 && !hasConflictStart(text)) return text;
+  if (outlineRecord(text).sections.length > 0 && findConflictMarkerLine(text) === undefined) return text;
   throw new HubError('bad_data', `The template ${formatPath(file)} has no section headings, or has a merge conflict.`, {
     advice: 'Fix it, or delete it to follow the other ADRs.',
   });

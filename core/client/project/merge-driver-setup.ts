@@ -45,10 +45,10 @@ function buildDriverCommand(script: string): string {
     ['command -v ctx-hub >/dev/null', 'ctx-hub'],
   ].map(
     ([condition, program]) =>
-      `${condition} && { ${program} merge-file %A %O %B %P; case $? in 0) exit 0;; ${CONFLICT_EXIT_CODE}) exit 1;; esac; }`,
+      `${condition} && { ${program} merge-file %A %O %B %P %L; case $? in 0) exit 0;; ${CONFLICT_EXIT_CODE}) exit 1;; esac; }`,
   );
   const notice = `echo 'ctx did not run, so Git merges line by line. To repair the merge driver, run: ctx init' >&2`;
-  return [...attempts, notice, 'git merge-file %A %O %B'].join('; ');
+  return [...attempts, notice, 'git merge-file --marker-size=%L %A %O %B'].join('; ');
 }
 
 /**
@@ -58,7 +58,7 @@ function buildDriverCommand(script: string): string {
 const DRIVER_SETTING = /^\[merge "ctx"\].*\r?\n(?:(?![ \t]*\[).*\r?\n)*?[ \t]*driver[ \t]*=(.*)/m;
 /** Matches a command that any version of ctx has saved, and the paths in it. */
 const CTX_DRIVER_COMMAND =
-  /^ "(?:test -x .*?)?ELECTRON_RUN_AS_NODE=1 '(.+?)' '(.+?)' merge-file %A.*; git merge-file %A %O %B"$/;
+  /^ "(?:test -x .*?)?ELECTRON_RUN_AS_NODE=1 '(.+?)' '(.+?)' merge-file %A.*; git merge-file (?:--marker-size=%L )?%A %O %B"$/;
 
 /** Undoes the escaping of a saved path: that of Git's configuration file, then the shell's, then Git's `%%`. */
 const unquoteSavedPath = (text: string): string =>
@@ -68,8 +68,8 @@ const unquoteSavedPath = (text: string): string =>
 function needsRepair(command: string): boolean {
   const savedPaths = CTX_DRIVER_COMMAND.exec(command)?.slice(1).map(unquoteSavedPath);
   if (savedPaths === undefined) return false;
-  // A saved command without this fallback tries only one installation.
-  return !command.includes('ctx-hub merge-file') || savedPaths.some((file) => !fs.existsSync(file));
+  // Without this part, a saved command tries only one installation, or ignores the length of markers.
+  return !command.includes('ctx-hub merge-file %A %O %B %P %L') || savedPaths.some((file) => !fs.existsSync(file));
 }
 
 /** Saves the driver's command. Never throws, because the only cost of a missing driver is more merge conflicts. */

@@ -5,6 +5,7 @@ import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { readSmallFile } from '../../machine/files/regular-file';
 import { toRelativePath } from '../../machine/files/relative-path';
+import { findConflictMarkerLine } from '../../model/context-files/conflict-markers';
 import { toSingleLine } from '../../model/entry/untrusted-text';
 import { applyFixes, isFixable, type TextFix } from '../../rules/apply-fixes';
 import { hasBinaryExtension, isLfsPointer } from '../../rules/base/lfs';
@@ -47,12 +48,6 @@ export interface FixPlan<Violation> extends TextFix<Violation> {
 
 type Request = FixRequest<RuleViolation>;
 
-/**
- * Matches `<<<<<<< HEAD` and `>>>>>>> main`, which `conflict-marker-size` can make longer. `=======` isn't matched,
- * because it also underlines headings.
- */
-const CONFLICT_MARKER = /^(?:<{7,} |>{7,} |<{7}$)/m;
-
 const isAscii = (text: string): boolean => !/[^\0-\x7F]/.test(text);
 
 const exampleResults = new WeakMap<Rule, boolean>();
@@ -89,9 +84,8 @@ function findFileObstacle(
   text: string,
 ): string | undefined {
   if (isUnmerged) return 'It has a merge conflict. Resolve and stage it first.';
-  const markerIndex = text.search(CONFLICT_MARKER);
-  if (markerIndex !== -1)
-    return `Line ${text.slice(0, markerIndex).split(/\r\n?|\n/).length} looks like a merge conflict marker.`;
+  const markerLine = findConflictMarkerLine(text);
+  if (markerLine !== undefined) return `Line ${markerLine} looks like a merge conflict marker.`;
   // Alone, `-text` only keeps Git from converting line endings, and `-diff` only hides a file's diffs.
   if (attributes.text === false && attributes.diff === false) return 'Its Git attributes mark it as binary.';
   if (attributes.filter !== undefined)

@@ -22,19 +22,25 @@ export function saveMergeDriver(
 export const removeMergeDriver = (repository: string): Promise<string> =>
   queryGit(repository, ['config', '--local', '--remove-section', 'merge.ctx']);
 
+export interface LineMerger {
+  readonly gitProgram: string;
+  /** The length of conflict markers. */
+  readonly markerSize: number;
+}
+
 /**
  * Merges line by line with `git merge-file`, which writes the result to `oursFile` in whatever encoding it has.
  * @returns `failed` if Git has left the file alone, as it does with a binary file
  */
 export function mergeByLines(
-  gitProgram: string,
+  { gitProgram, markerSize }: LineMerger,
   oursFile: string,
   baseFile: string,
   theirsFile: string,
 ): 'clean' | 'conflict' | 'failed' {
-  const labelArgs = ['-L', 'ours', '-L', 'base', '-L', 'theirs'];
+  const markerArgs = [`--marker-size=${markerSize}`, '-L', 'ours', '-L', 'base', '-L', 'theirs'];
   try {
-    runGitSync(gitProgram, ['merge-file', ...labelArgs, oursFile, baseFile, theirsFile], { stdio: 'pipe' });
+    runGitSync(gitProgram, ['merge-file', ...markerArgs, oursFile, baseFile, theirsFile], { stdio: 'pipe' });
     return 'clean';
   } catch (error) {
     const { status } = error as { readonly status?: number | null };

@@ -132,7 +132,7 @@ export function diagnose(document: ContextDocument, text: string, outline = buil
   const { conflicts, entries } = document;
   return sortByPosition([
     ...conflicts.map(({ start }) =>
-      createProblem('conflict', CONFLICT_MESSAGE, { start, end: start + '<<<<<<<'.length }),
+      createProblem('conflict', CONFLICT_MESSAGE, { start, end: text.slice(start).search(/[^<]/) + start }),
     ),
     ...entries.flatMap(findEntryProblems),
     ...entries.flatMap(findLabelProblems),

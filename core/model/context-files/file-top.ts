@@ -14,6 +14,7 @@
 
 import type { EntryType } from '../entry/entry';
 import { type ParsedText, parseText } from './add-inputs';
+import { mayHaveConflict } from './conflict-markers';
 import { findLinkReferences, listPossibleLabels } from './link-definitions';
 import type { ContextEntry } from './model';
 import { filterWithinSpan, isInside, parseRegionMarker } from './outline';
@@ -63,8 +64,7 @@ function mayShareDefinition({ text, outline, entry }: FileTop, fileText: string)
  */
 export function parseFileTop(type: EntryType, fileText: string): FileTop | undefined {
   const topEnd = hasHeadingEntries(type) ? findTopEnd(fileText) : undefined;
-  const mayHaveConflict = fileText.includes('<<<<<<<');
-  if (topEnd === undefined || mayHaveConflict) return undefined;
+  if (topEnd === undefined || mayHaveConflict(fileText)) return undefined;
 
   const parsed = parseText(type, fileText.slice(0, topEnd));
   const [entry, secondEntry] = parsed.document.entries;

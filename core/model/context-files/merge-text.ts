@@ -22,6 +22,7 @@ export class MergedText {
     type: EntryType,
     private readonly files: ThreeVersions<readonly Piece[]>,
     private readonly getText: (match: Match) => string,
+    private readonly markerSize: number,
   ) {
     const followsEntry = (piece: Piece, index: number, file: readonly Piece[]): boolean =>
       piece.kind === 'entry' && file[index - 1]?.kind === 'entry';
@@ -65,7 +66,8 @@ export class MergedText {
       });
       return texts.join('');
     });
-    return `<<<<<<< ours\n${ours ?? ''}=======\n${theirs ?? ''}>>>>>>> theirs`;
+    const mark = (sign: string): string => sign.repeat(this.markerSize);
+    return `${mark('<')} ours\n${ours ?? ''}${mark('=')}\n${theirs ?? ''}${mark('>')} theirs`;
   }
 
   join(placements: readonly Placement[]): string {

@@ -7,6 +7,7 @@
  */
 
 import type { EntryType } from '../entry/entry';
+import { DEFAULT_MARKER_SIZE } from './conflict-markers';
 import { toLf } from './fields';
 import { removeFormatting } from './formatting';
 import { Layout, type Placement } from './merge-layout';
@@ -57,6 +58,7 @@ class FileMerge {
     private readonly type: EntryType,
     files: ThreeVersions<readonly Piece[]>,
     private readonly mergeLines: MergeLines,
+    private readonly markerSize: number,
   ) {
     this.matches = new Matches(files);
     this.layout = new Layout(type, this.matches);
@@ -83,7 +85,7 @@ class FileMerge {
     const isKept = ({ base, ours, theirs }: Match): boolean => base === undefined || (ours && theirs) !== undefined;
     if ([...allMatches].some((match) => isKept(match) && !placedMatches.has(match))) return undefined;
 
-    const text = new MergedText(this.type, files, (match) => this.mergeText(match)).join(placements);
+    const text = new MergedText(this.type, files, (match) => this.mergeText(match), this.markerSize).join(placements);
     const isClean = this.conflicts.size === 0 && [...this.lineMerges.values()].every((merge) => merge.isClean);
     if (isClean && !this.readsAsPlanned(text, placements)) return undefined;
     return { text, isClean, reasons: this.listReasons() };
@@ -181,11 +183,12 @@ export function mergeContext(
   type: EntryType,
   versions: ThreeVersions<string>,
   mergeLines: MergeLines,
+  markerSize = DEFAULT_MARKER_SIZE,
 ): MergeResult | undefined {
   const files = mapVersions(versions, (text) =>
     splitIntoPieces(type, toLf(text.startsWith(BOM) ? text.slice(1) : text)),
   );
-  const result = new FileMerge(type, files, mergeLines).run();
+  const result = new FileMerge(type, files, mergeLines, markerSize).run();
   if (result === undefined) return undefined;
 
   const mergeSetting = (isSet: (text: string) => boolean): boolean => {

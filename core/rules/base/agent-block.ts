@@ -32,7 +32,7 @@ export interface AgentBlock {
 }
 
 /** Matches a line such as `<<<<<<< HEAD`. */
-const CONFLICT_MARKER = /^(?:<{7}|={7}|>{7}|\|{7})(?: |$)/;
+const CONFLICT_MARKER = /^([<=>|])\1*(?: |$)/;
 
 /**
  * Finds the ctx block in an instruction file.

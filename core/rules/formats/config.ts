@@ -1,8 +1,9 @@
 /** Parses `.context/rules.yml`: the sources a project follows, its extra rule folders, and its exceptions. */
 
 import { isMap, isNode, isScalar, isSeq, LineCounter, parseDocument, visit } from 'yaml';
-import { expandIndentTabs, findConflictMarkerLine, normalizeNewlines } from '../../base/decode';
+import { expandIndentTabs, normalizeNewlines } from '../../base/decode';
 import { HubError } from '../../base/errors';
+import { findConflictMarkerLine } from '../../model/context-files/conflict-markers';
 import { isCalendarDay } from '../../model/entry/entry';
 import { toSingleLine } from '../../model/entry/untrusted-text';
 import {

@@ -7,9 +7,10 @@
  */
 
 import { splitFence } from '../../base/code-fence';
-import { findConflictMarkerLine, normalizeNewlines } from '../../base/decode';
+import { normalizeNewlines } from '../../base/decode';
 import { groupBy } from '../../base/group-by';
 import { tryParseJson } from '../../base/try-parse-json';
+import { findConflictMarkerLine } from '../../model/context-files/conflict-markers';
 import { escapeInvisible, escapeLine } from '../../model/entry/untrusted-text';
 import { isSettingsBlock, applySettingsBlock } from '../../stored-forms/rule-settings-block';
 import { formatGlobs, measureBacktickRun, toCodeSpan } from '../base/inline-markdown';

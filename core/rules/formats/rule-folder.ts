@@ -1,8 +1,9 @@
 /** Parses the files in rule folders. Each file produces a rule or a problem, or is skipped with a reason. */
 
 import { getTextBeforeFence } from '../../base/code-fence';
-import { findConflictMarkerLine, requireText } from '../../base/decode';
+import { requireText } from '../../base/decode';
 import { HubError } from '../../base/errors';
+import { findConflictMarkerLine } from '../../model/context-files/conflict-markers';
 import { hasBinaryExtension } from '../base/lfs';
 import { MAX_RULES, MAX_TOTAL_RULE_SIZE } from '../base/limits';
 import { hasChecks, type Rule, type RuleProblem, RULES_DIR } from './model';

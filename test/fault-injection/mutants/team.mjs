@@ -143,6 +143,12 @@ const CLONE_MUTANTS = [
     grep: 'repeat its status',
     edits: [['StateResolver.repeatsRetractedLine', ' && !sharedLines.has(line)', '']],
   },
+  {
+    name: "clones: the merge driver ignores the length of Git's markers",
+    tests: ['test/integration/cli/branches/branches.test.ts'],
+    grep: 'writes and recognizes markers',
+    edits: [['runMergeDriver', 'args[4] ?? ', '']],
+  },
 ];
 
 export const teamMutants = [

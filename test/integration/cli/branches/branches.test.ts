@@ -208,6 +208,25 @@ describe('branches (needs Git)', () => {
     }
   });
 
+  for (const size of [3, 32])
+    it(`writes and recognizes markers of ${size} characters, if conflict-marker-size says so`, async () => {
+      const write = (text: string) => () => fs.writeFileSync(shop.file('CONVENTIONS.md'), `# Conventions\n\n${text}`);
+      fs.writeFileSync(path.join(shop.dir, '.gitattributes'), `*.md conflict-marker-size=${size}\n`);
+      write('## Sandbox\n\n- One\n- Two\n- Three\n')();
+      commit(shop);
+      // The first conflict is between lines, and the second between entries.
+      await onBranches(write('## Sandbox\n\n- 1\n- Two\n'), write('## Sandbox\n\n- Uno\n- Two\n- Three!\n'));
+      assert.equal(tryGit(shop, 'merge', 'one').status, 1);
+      const markers = shop.read('CONVENTIONS.md').match(/^[<=>]+/gm) ?? [];
+      assert.deepEqual(new Set(markers.map(({ length }) => length)), new Set([size]));
+
+      await connect(shop, await startHub());
+      const id = /"id": ?"(.+?)"/.exec((await shop.ctx(['list', 'convention', '--json'])).stdout)?.[1] ?? '';
+      const { code, stderr } = await shop.ctx(['share', '--id', id]);
+      assert.equal(code, 65);
+      assert.match(stderr, /merge conflict/);
+    });
+
   it("gives a file that isn't UTF-8 Git's own merge, byte for byte", async () => {
     const merge = async (encoding: BufferEncoding): Promise<{ code: unknown; stderr: string; text: string }> => {
       const versions = { ours: '- Tea\n- Café\n- B\n', base: '- A\n- Café\n- B\n', theirs: '- A\n- Café\n- Milk\n' };
