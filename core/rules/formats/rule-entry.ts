@@ -17,7 +17,9 @@ const SETTINGS_END = '\n```';
 
 /** @param readProse makes the shared text of the title and body. By default, their comments stay behind. */
 export function formatRuleEntry(rule: Rule, readProse: (prose: string) => string = removeEntryComments): string {
-  const text = readProse(normalizeContent(`${rule.title}\n\n${rule.body}`.toWellFormed().replaceAll('\0', '')));
+  const prose = normalizeContent(`${rule.title}\n\n${rule.body}`.toWellFormed().replaceAll('\0', ''));
+  // The title may be nothing but a comment.
+  const text = readProse(prose) || rule.name;
   const settingLines = [
     rule.name,
     `file: ${JSON.stringify(rule.file)}`,
