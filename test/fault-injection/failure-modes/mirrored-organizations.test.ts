@@ -568,11 +568,14 @@ story("an organization's guides", () => {
     assert.equal(await listServed(), 'handbook/docs/a.md');
   });
 
-  it("need a new yes once an older hub has dropped the mirrors' opt-in", async () => {
+  it('need a new yes after an upgrade, if the mirrors had lost their opt-in', async () => {
     const world = getWorld();
     await world.hub.stop();
     const file = path.join(world.hub.dataDir, 'mirrors.json');
     fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replaceAll('"guides"', '"dropped"'));
+    const metaFile = path.join(world.hub.dataDir, 'meta.json');
+    const meta = JSON.parse(fs.readFileSync(metaFile, 'utf8')) as object;
+    fs.writeFileSync(metaFile, JSON.stringify({ ...meta, format: 2 }));
     await world.start(world.hub.dataDir);
     await world.follow();
     assert.equal(await listServed(), '');
