@@ -332,7 +332,7 @@ export class EntryIndex {
     reader: IndexReader,
     meaning?: Meaning,
     guides?: GuideCandidates,
-  ): Promise<Omit<EntryList, 'incomplete' | 'partial'>> {
+  ): Promise<Omit<EntryList, 'incomplete'>> {
     const { q, after } = query;
     const filters = { ...toEntryQuery(query), limit: after + MAX_SEARCH_RESULTS };
     const identified = await findIdentifiedEntry(this.createSource(reader), q);

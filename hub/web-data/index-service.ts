@@ -151,7 +151,7 @@ export class IndexService {
     const { first } = entryList;
     const isFirstStillListed = first !== undefined && rows[0]?.sequence === first.sequence;
     const firstEntry = isFirstStillListed ? this.omitHiddenChain(first) : undefined;
-    return { ...entryList, rows, first: firstEntry, incomplete: isIncomplete, partial: isIncomplete };
+    return { ...entryList, rows, first: firstEntry, incomplete: isIncomplete };
   }
 
   /** Returns an entry's details, or `undefined` if it doesn't exist or the reader can't read it. */

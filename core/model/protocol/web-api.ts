@@ -337,8 +337,6 @@ export interface EntryList {
   readonly weak_notice?: string | undefined;
   /** Says how many expired drafts a search left out. */
   readonly expired_notice?: string | undefined;
-  /** An alias of `incomplete`. */
-  readonly partial: boolean;
 }
 
 export const MAX_SEARCH_RESULTS = 48;
