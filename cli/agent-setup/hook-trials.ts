@@ -1,10 +1,8 @@
 /** Starts the MCP server and the hooks the way each agent does, and checks that the agent would accept the response. */
 
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import os from 'node:os';
 import { createInterface } from 'node:readline';
-import { ERROR_CODE_INFO } from '../../core/base/errors';
 import { shellQuote } from '../../core/base/shell-quote';
 import { tryParseJson } from '../../core/base/try-parse-json';
 import type { Agent, AgentConfigFile } from '../../core/client/agent-files/agent-configs';
@@ -93,12 +91,4 @@ export async function runTrial(trial: Trial, cwd: string, agentEnv: Env): Promis
   } finally {
     child.kill();
   }
-}
-
-/** Whether the `ctx` that agents run is a version that rejects the stop hook's option as a usage error. */
-export async function lacksStopHook(env: Env): Promise<boolean> {
-  const options = { cwd: os.tmpdir(), env: { ...env, ...ENV_OVERRIDES }, timeout: START_TIMEOUT_MS };
-  const child = spawn('ctx', ['agent', '--hook', '--stop'], { ...options, stdio: 'ignore', shell: isWindows });
-  const exitArgs: readonly unknown[] = await once(child, 'exit').catch(() => []);
-  return exitArgs[0] === ERROR_CODE_INFO.usage.exit;
 }

@@ -17,7 +17,7 @@ import { detectAgents, findConfigTargets, readAgentFile } from '../../core/clien
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { listStaleGeneratedFiles } from '../../core/client/rules/instruction-source';
 import type { Env } from '../../core/machine/files/platform';
-import { formatTrial, lacksStopHook, listTrials, runTrial } from '../agent-setup/hook-trials';
+import { formatTrial, listTrials, runTrial } from '../agent-setup/hook-trials';
 import { findPathProblem, getAgentEnv } from '../agent-setup/path-check';
 import { sanitizeLine } from '../common/output';
 import { type CheckResult, okResult, skippedResult, warningResult } from './check-result';
@@ -97,17 +97,11 @@ function checkClaudeSettings(root: string): CheckResult | undefined {
   return undefined;
 }
 
-async function checkVersions(changes: readonly ConfigChange[], env: Env): Promise<CheckResult | undefined> {
+function checkHooks(changes: readonly ConfigChange[]): CheckResult | undefined {
   const outdatedAgents = listAgents(changes.filter(lacksHooks));
-  if (outdatedAgents.length > 0)
-    return warningResult(
-      `${formatAgentTitles(outdatedAgents)}: hooks are missing or out of date`,
-      'Update them: ctx agent install',
-    );
-  const isCtxOutdated = await lacksStopHook(getAgentEnv(env));
-  return isCtxOutdated
-    ? warningResult("agents run an older ctx, which doesn't check their changes", UPDATE_CTX_ADVICE)
-    : undefined;
+  if (outdatedAgents.length === 0) return undefined;
+  const problem = `${formatAgentTitles(outdatedAgents)}: hooks are missing or out of date`;
+  return warningResult(problem, 'Update them: ctx agent install');
 }
 
 function checkInstructions(root: string): CheckResult | undefined {
@@ -136,7 +130,7 @@ export async function checkAgents({ root }: ProjectPaths, { env, cwd }: ProgramI
 
   const warning =
     (await checkResponses(installedConfigs, root, env)) ??
-    (await checkVersions(installedConfigs, env)) ??
+    checkHooks(installedConfigs) ??
     (agents.includes(AGENTS.claude) ? checkClaudeSettings(root) : undefined) ??
     checkInstructions(root);
   if (warning !== undefined) return warning;

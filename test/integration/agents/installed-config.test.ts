@@ -154,7 +154,6 @@ describe('the configuration written by ctx agent --install (needs a POSIX shell)
   it('is reported by doctor if the agent would not use it', async () => {
     const own = await newProject('web');
     const onlyForClaude = createProgram('--hook', `echo '{ "hookSpecificOutput": {} }'`);
-    const withoutStopHook = createProgram('--stop', 'exit 64');
     const as = async (program: string, onPath: string, args: readonly string[], cwd = own.dir): Promise<string> => {
       const env = { ...own.env, PATH: folderOf({ ctx: onPath, node: process.execPath }) };
       return succeeded(await start(args, { cwd, env, program }).finished).stdout;
@@ -169,9 +168,6 @@ describe('the configuration written by ctx agent --install (needs a POSIX shell)
     assert.match(await as(CTX, CTX, ['doctor'], own.file('')), /In a subfolder, Claude Code won't run the hooks/);
     writeFiles(own, { '.claude/settings.local.json': '{ "disabledMcpjsonServers": ["ctx"] }' });
     assert.match(await doctor(), /^WARN {2}agents +Claude Code: the ctx server is turned off/m);
-    succeeded(await own.ctx(['agent', 'uninstall']));
-    succeeded(await own.ctx(['agent', 'install', '--client', 'antigravity']));
-    assert.match(await doctor(withoutStopHook), /^WARN {2}agents +agents run an older ctx/m);
   });
 
   it("gets Cursor's hooks on doctor's advice, if a recorded setup lacks one", async () => {
