@@ -109,7 +109,6 @@ export function repositoryPermissions(layout: () => Layout): void {
       const client_id = clients.findLast(({ client }) => client === 'repository@@vault')?.client_id;
       for (const request of [
         { kind: 'person_invite', name: 'repository@@vault' },
-        { kind: 'person_invite', name: 'repository@vault' },
         { kind: 'client_revoke', client_id },
         { kind: 'person_remove', name: 'repository@@vault' },
         { kind: 'person_remove', name: 'repository', machine: '@vault' },
@@ -176,6 +175,10 @@ export function repositoryPermissions(layout: () => Layout): void {
       ]) {
         assert.notEqual((await run(operator, 'hub', 'invite', ...args)).code, 0, args.join(' '));
       }
+      assert.equal(
+        errorCode(await send(operator.token, { kind: 'person_invite', name: 'repository@vault' })),
+        'invalid',
+      );
       const asUser = { kind: 'person_invite', name: 'repository@@vault', role: 'reader' };
       assert.equal(errorCode(await send(operator.token, asUser)), 'invalid');
       await assertWorks(token);

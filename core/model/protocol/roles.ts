@@ -32,7 +32,7 @@ export const repositoryClientName = (project: string): string => REPOSITORY_CLIE
 export const isRepositoryClient = ({ client, project }: Readonly<Record<'client' | 'project', string>>): boolean =>
   client === repositoryClientName(project);
 
-/** Returns the project if inviting this name requests a repository token. Older clients send a single `@`. */
-export const parseRepositoryInvitee = (name: string): string | undefined => /^repository@@?([^@]+)$/.exec(name)?.[1];
+/** Returns the project if inviting this name requests a repository token. */
+export const parseRepositoryInvitee = (name: string): string | undefined => /^repository@@([^@]+)$/.exec(name)?.[1];
 
 export { getPersonName };
