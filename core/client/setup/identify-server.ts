@@ -21,6 +21,7 @@ import { dialWithTimeout } from '../transport/connect';
 import { sendSignInRequest } from '../transport/sign-in-request';
 import type { UsedHub } from './used-hubs';
 
+/** All of its hubs have the same ID. */
 export interface IdentifiedServer {
   readonly address: string;
   readonly trust: Trust;
@@ -119,7 +120,9 @@ export async function identifyServer(
   const provenKey = isPinned ? trust : signer;
   const isProven = (hub: UsedHub): boolean =>
     isProvenByKey(hub, provenKey) || (!isPinned && isProvenByCertificate(hub, address));
-  const candidates = hubs.filter(({ hubId }) => proof === undefined || hubId === proof.hub);
+  // A hub that is too old gives no proof. Its key still identifies it, so that the session can ask for its upgrade.
+  const serverId = proof?.hub ?? hubs.find(isProven)?.hubId;
+  const candidates = hubs.filter(({ hubId }) => hubId === serverId);
 
   const unprovenHubs = candidates.filter((hub) => !isProven(hub) && (!isPinned || listKeys(hub).length === 0));
   const claimedHubs = proof === undefined ? [] : unprovenHubs;

@@ -180,10 +180,7 @@ function moveJoins({ joins }: UsedHub, { addresses, trust }: PublicAddress, env:
   });
 }
 
-/**
- * Saves a project's redirected connection, so that running editors and older versions of ctx follow too, and then syncs
- * it at the new address.
- */
+/** Saves a project's redirected connection, so that running editors follow too, and then syncs it at the new address. */
 async function moveProject(
   folder: HubFolder,
   hello: Hello | undefined,
@@ -363,24 +360,12 @@ export async function followHub(request: MoveTarget, options: MoveOptions): Prom
   const claimedDirs = claimedHubs.flatMap(listFolders).map(({ project }) => project.root);
   const isConfirmed = claimedHubs.length > 0 && (await options.confirm(server, claimedDirs));
   const hubs = isConfirmed ? [...claimedHubs, ...provenHubs] : provenHubs;
+  if (hubs.length === 0) return undefined;
 
   // A pinned key is checked at every address, but a certificate authority would also vouch for a stranger's.
   const otherAddresses = server.trust === CERTIFICATE_AUTHORITY ? [] : request.addresses;
   const target = { addresses: [...new Set([server.address, ...otherAddresses])], trust: server.trust };
   const keepsWorkingRoutes = request.trust !== undefined;
   const move = (hub: UsedHub): Promise<MoveResult> => moveTo(hub, target, { keepsWorkingRoutes }, options);
-
-  let failure: HubError | undefined;
-  // Several hubs can share a key, and without a proof, only a session tells the hub's ID.
-  for (const hubId of new Set(hubs.map((hub) => hub.hubId))) {
-    const hubsWithId = hubs.filter((hub) => hub.hubId === hubId);
-    const result = await moveHubsWithSameId(hubsWithId, server, move, options.signal).catch(
-      onHubError((error) => {
-        failure ??= error;
-      }),
-    );
-    if (result !== undefined) return result;
-  }
-  if (failure !== undefined) throw failure;
-  return undefined;
+  return moveHubsWithSameId(hubs, server, move, options.signal);
 }
