@@ -46,7 +46,7 @@ const toGuidesJson = ({ results }: Answer) =>
   });
 
 /**
- * Keeps `entries` to the keyword matches and their scores, which is what released versions put there.
+ * Keeps `entries` to the keyword matches and their scores, as the manual says.
  * @param searchKeywords repeats the search with only the words as they were typed
  */
 export async function toSearchJson(answer: Answer, searchKeywords: () => Promise<Answer>) {

@@ -299,7 +299,7 @@ async function requestImages(access: QueryAccess, body: object): Promise<readonl
 
 /**
  * Never rejects.
- * @returns undefined if the hub doesn't say, as when it is offline or older
+ * @returns undefined if the hub doesn't say, as when it is offline
  */
 export async function listHubImages(access: QueryAccess, page: ImagePage): Promise<readonly ListedImage[] | undefined> {
   const responses = await requestImages(access, page);

@@ -17,7 +17,7 @@ export interface SharedRecord {
   readonly supersedes?: string | undefined;
   /**
    * When the hub received the entry (RFC 3339). Set for entries sent by another machine, and for erased versions that
-   * only promoted a draft. Older ctx versions don't record it.
+   * only promoted a draft. A stored record may lack it.
    */
   readonly received_at?: string | undefined;
   /** The entry as this machine sent it. Absent if another machine sent it. */

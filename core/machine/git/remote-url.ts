@@ -54,7 +54,7 @@ export function hasLogin(address: string): boolean {
   return login !== undefined && login !== owner;
 }
 
-/** Reduces a remote's URL to `host/path`. Released versions compare this form with the one in `project.yml`. */
+/** Reduces a remote's URL to `host/path`. This form is stored in `project.yml`, so it must not change. */
 export function normalizeRemoteUrl(url: string): string {
   const remote = parseRemoteUrl(url);
   if (remote === undefined) {

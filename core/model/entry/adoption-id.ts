@@ -19,8 +19,8 @@ interface Version {
 export const toAdoptionKey = (sourceName: string, hash: HexHash): string => getRuleKey(toRuleEntryId(sourceName, hash));
 
 /**
- * Returns the key of an adoption entry, or undefined for any other entry. Older clients create versions with ordinary
- * IDs when they refill a restored hub, so the superseded ID is checked too.
+ * Returns the key of an adoption entry, or undefined for any other entry. A log that was refilled after a restore may
+ * have versions with ordinary IDs, so the superseded ID is checked too.
  */
 export const getAdoptionKey = ({ id, supersedes = '' }: Version): string | undefined =>
   (ADOPTION_ID.exec(id) ?? ADOPTION_ID.exec(supersedes))?.[1];

@@ -9,7 +9,7 @@ import type { EntryMeta, PublishedEntry } from './entry';
 
 export const BACKLOG_TOOL_SUFFIX = '-backlog';
 export const NEWS_TOOL_SUFFIX = '-news';
-/** Marks a mirror's copy of the text that readers have. Released clients read it as a backlog. */
+/** Marks a mirror's copy of the text that readers have. It counts as backlog. */
 export const REPEAT_TOOL_SUFFIX = `-repeat${BACKLOG_TOOL_SUFFIX}`;
 
 /** More old or imported entries than this are one import. Fewer are more likely new records or a slow review. */

@@ -1,6 +1,6 @@
 /**
- * What an entry is to the people who read it. A rule travels as a convention, so that hubs and clients that predate
- * rules still accept it. Readers classify an entry once, when they load it, and then use its `kind`.
+ * What an entry is to the people who read it. A rule is sent and stored as a convention. Readers classify an entry
+ * once, when they load it, and then use its `kind`.
  */
 
 import { ENTRY_TYPES, type EntryType, getTypeInfo } from './entry-types';

@@ -1,4 +1,4 @@
-/** What a mirror says about its versions, in `meta.tool`. Released clients drop any other key. */
+/** What a mirror says about its versions, in `meta.tool`. */
 
 import type { EntryMeta } from './entry';
 

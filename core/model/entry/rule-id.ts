@@ -45,8 +45,8 @@ export const toRuleVersionId = (ruleId: string, supersedes: string, content: str
   `${ruleId}:${hash(`${supersedes}\n${content}`).slice(0, HASH_LENGTH)}`;
 
 /**
- * Groups rule versions by the ID of their first version, and omits entries that aren't rules. Older clients create
- * versions with ordinary IDs when they refill a restored hub. Those versions are grouped with the rule they supersede.
+ * Groups rule versions by the ID of their first version, and omits entries that aren't rules. A log that was refilled
+ * after a restore may have versions with ordinary IDs. Those are grouped with the rule that they supersede.
  * @param versions oldest first
  */
 export function groupRuleVersions<V extends { readonly id: string; readonly supersedes?: string | undefined }>(

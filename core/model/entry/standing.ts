@@ -16,5 +16,5 @@ export type Standing = (typeof STANDINGS)[DeclaredStage];
 
 export const toStanding = (stage: DeclaredStage): Standing => STANDINGS[stage];
 
-/** @returns undefined for any other value, such as the null of a row that an older version has stored */
+/** @returns undefined for any other value, such as the null of a row that isn't indexed yet */
 export const parseStanding = (value: unknown): DeclaredStage | undefined => STAGES_BY_STANDING.get(value);

@@ -13,7 +13,7 @@ const MUTANTS = [
     edits: [['eraseNotesOf', 'notes.length === 0', 'true']],
   },
   {
-    name: 'notes: an erased answer revives its flag in older clients',
+    name: 'notes: an erased answer revives its flag',
     tests: ['test/unit/hub/engine/mark-entries.test.ts'],
     grep: 'an erased answer is repeated',
     edits: [['eraseNote', 'await decidesFlag(eraser, note)', 'false']],

@@ -132,7 +132,7 @@ story('guides by meaning (not run if the model cannot be downloaded)', () => {
     assert.match(await searchIn(clone, GUIDE_QUESTION), / docs\/handbook\.md:11\n[^]*related[^]*page the engineer/);
   });
 
-  it('uses only keywords for an older client, and for a user who has turned semantic search off', async () => {
+  it('uses only keywords for a request without `meaning`, and for a user who has turned semantic search off', async () => {
     assert.doesNotMatch(await post(token, {}), /handbook|similar|related/);
     await web.print('connection', 'semantic-search', 'off');
     assert.match(await searchIn(web, GUIDE_QUESTION), /Nothing found/);

@@ -169,11 +169,10 @@ describe('signing in with only a browser', () => {
       await signOutButton.click();
       await expectPage(page, 'You’re still signed in', /isn’t responding/);
       await page.getByRole('button', { name: 'Close' }).click();
-      // The tests with a node of 0.9.0 get this response from a real hub.
-      const json = { ended: false, reason: 'A node of this hub runs an older ctx, or is offline.' };
+      const json = { ended: false, reason: 'The cluster has no leader.' };
       await page.route('**/v1/page/sign-in', (route) => route.fulfill({ json }), { times: 1 });
       await signOutButton.click();
-      await expectPage(page, 'Sign in to', /session wasn’t ended.*older ctx/);
+      await expectPage(page, 'Sign in to', /session wasn’t ended.*no leader/);
     });
 
     it('explains a redirect to another site, and a missing claim', async () => {

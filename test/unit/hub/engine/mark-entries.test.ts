@@ -73,7 +73,7 @@ describe('permissions for marking entries', () => {
     assert.equal((await erase('#6')).other_notes, undefined);
   });
 
-  it('an erased answer is repeated without its text, for older clients', async () => {
+  it('an erased answer is repeated without its text, so that its flag stays cleared', async () => {
     await sendNote('cy', 'wrong', 'other', 'Why?');
     await sendNote('bob', 'unflagged', 'other', 'A secret');
     await mark(OPERATOR, 'redacted', { id: '#7' });

@@ -48,7 +48,7 @@ describe('front matter values', () => {
       const { rule, problems } = parseRule(`${name}: a\nglobs: '*.js'`);
       assert.deepEqual([rule?.globs, problems], [['*.js'], []]);
       assert.equal(parseRule(`${name}: a`).rule?.title, 'Retry only once.');
-      // Released versions reject a rule with such a name, so followers must not get it.
+      // A setting's name is written without quotes, so followers don't get this one.
       assert.ok(rule && !formatRuleFile(toRuleDefinition(rule), rule.otherSettings).includes(name));
     });
 
