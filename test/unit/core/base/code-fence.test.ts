@@ -32,7 +32,7 @@ describe('fenced code', () => {
         ['**Source**: docs/a.md', (content) => findRecordPath({ type: 'decision', content }) !== undefined],
         ['[guide](docs/a.md)', (content) => findLinkedPaths(content).size > 0],
         ['**Steps**: - one', (content) => lexEntry(content).some(({ type }) => type === 'list')],
-        ['forbid: "x"', (content) => findMisplacedSetting(content.split('\n'), 0) !== undefined],
+        ['forbid: "x"', (content) => findMisplacedSetting(content.split('\n'), 0, true) !== undefined],
       ];
       for (const [line, isRead] of readers)
         assert.deepEqual([isRead(quote(line)), isRead(quote('code') + line)], [false, true], line);
