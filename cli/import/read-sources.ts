@@ -7,6 +7,7 @@ import { instructionEdit } from '../../core/client/agent-files/instruction-block
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { isImportable } from '../../core/documents/records/formats/source-locations';
 import { decodeSource } from '../../core/documents/records/formats/source-text';
+import { hasMark, listPossibleFields } from '../../core/documents/records/private-pages';
 import {
   convertSources,
   listUndatedSources,
@@ -17,6 +18,7 @@ import {
 import { readRegularFile } from '../../core/machine/files/regular-file';
 import { sha256 } from '../../core/machine/files/sha256';
 import { readFirstCommitDates } from '../../core/machine/git/file-history';
+import { toLf } from '../../core/model/context-files/fields';
 import { getCommittedPath, type SourceFile } from './source-files';
 
 async function readSource(
@@ -39,6 +41,9 @@ async function readSource(
     const bytes = (await readRegularFile(file))?.bytes ?? Buffer.alloc(0);
     // The block that `ctx agent install` writes must not be imported as a project convention.
     const text = instructionEdit.remove(decodeSource(bytes)) ?? '';
+    // A copy in `.context` would lose the mark, and be shared like any entry.
+    if (hasMark(listPossibleFields(file, toLf(text)), 'private'))
+      return skip('Not imported, because its front matter marks it as private.');
     return parseSource({ source, text, isNamed }, (target) => fs.existsSync(path.join(root, target)));
   } catch (error) {
     return skip(getErrorMessage(error), true);

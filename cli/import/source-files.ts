@@ -20,6 +20,7 @@ import {
   isUnsupportedFormat,
   isImportable,
 } from '../../core/documents/records/formats/source-locations';
+import { listPrivatePlaces } from '../../core/documents/records/private-pages';
 import { readRecords } from '../../core/documents/records/read-records';
 import { isDefaultLocation } from '../../core/integrations/import/default-locations';
 import { rethrowFileError } from '../../core/machine/files/file-errors';
@@ -91,13 +92,19 @@ async function resolveLinks(requestedPath: string, root: string): Promise<Pick<F
 /** Matches the names that are skipped when a folder is imported: hidden ones, such as `.git`, and `node_modules`. */
 const SKIPPED_NAME = /^(?:\..*|node_modules)$/;
 
+const PRIVATE_REASON = 'Not imported, because it is private.';
+
 async function expandPath(requestedPath: string, root: string): Promise<readonly FoundFile[]> {
   const stats = await fsp.stat(requestedPath).catch(rethrowFileError('read', requestedPath));
   if (!stats.isDirectory()) return [{ ...(await resolveLinks(requestedPath, root)), isNamed: true }];
   const allFiles = await listFilesRecursively(requestedPath, SKIPPED_NAME);
   if (!allFiles.some(isImportable)) throw new HubError('bad_data', `${requestedPath} contains no Markdown files.`);
   const files = allFiles.filter((file) => isImportable(file) || isUnsupportedFormat(file));
-  return files.map((file) => ({ file: path.join(requestedPath, file), isNamed: false }));
+  return files.map((file) => ({
+    file: path.join(requestedPath, file),
+    isNamed: false,
+    skipReason: listPrivatePlaces(file).length > 0 ? PRIVATE_REASON : undefined,
+  }));
 }
 
 /** Finds ignored files in well-known locations, without searching large folders such as build output. */
@@ -135,8 +142,9 @@ async function findRecordFiles(
     read: (files, maxBytes) => readOnDemand(files, (file) => readRecordBytes(root, file, maxBytes)),
   });
 
-  const recordPaths = new Set(records.map((record) => record.path));
-  const files: Pick<SourceFile, 'source' | 'skipReason'>[] = [...recordPaths].map((source) => ({ source }));
+  const files: Pick<SourceFile, 'source' | 'skipReason'>[] = [];
+  for (const [source, { isPrivate }] of new Map(records.map((record) => [record.path, record])))
+    files.push(isPrivate ? { source, skipReason: PRIVATE_REASON } : { source });
   for (const { path: source, message, isError } of skipped) {
     if (isAgentInstructions(source)) continue;
     // A file that couldn't be read gets no skip reason, so that the import tries it again. The import follows links,

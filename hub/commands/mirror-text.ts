@@ -160,14 +160,15 @@ const REPLACED_PUBLISHERS = {
 
 /** Whether a mirror has guides but no entries. "Published 0" is then left out, because it would seem to mean guides. */
 function hasOnlyGuides(
-  { found, publishedIds, retired, guides }: PassReport,
+  { found, publishedIds, retired, drafted = [], guides }: PassReport,
   settings: MirrorSettings | undefined,
 ): boolean {
-  const entryCount = found.records + found.entries + found.rules + publishedIds.length + retired.length;
+  const entryCount =
+    found.records + found.entries + found.rules + publishedIds.length + retired.length + drafted.length;
   return entryCount === 0 && settings?.guides === true && guides !== undefined;
 }
 
-function formatChanges({ publishedIds, rereadCount, retired }: PassReport): string[] {
+function formatChanges({ publishedIds, rereadCount, retired, drafted = [] }: PassReport): string[] {
   const missing: string[] = [];
   const leftovers: string[] = [];
   for (const { title, file } of retired) {
@@ -178,6 +179,8 @@ function formatChanges({ publishedIds, rereadCount, retired }: PassReport): stri
   const converted =
     rereadCount === 0 ? '' : ` (${rereadCount} converted to the text as written, with the same numbers and flags)`;
   const lines = [`To publish: ${publishedIds.length}${converted}`];
+  const draftTitles = drafted.map(({ title }) => toSingleLine(title));
+  lines.push(...formatList(`To make drafts, because they aren't pushed yet: ${drafted.length}`, draftTitles));
   lines.push(...formatList(`To retire, because the branch doesn't have them: ${missing.length}`, missing));
   if (missing.length > 0) lines.push('Merging a retired entry makes it current again.');
   lines.push(...formatList(`To retire, because they aren't ADRs of their own: ${leftovers.length}`, leftovers));
@@ -299,8 +302,11 @@ export function formatMirror(status: MirrorStatus, isUpdate: boolean, printedLin
   if (failure?.advice !== undefined) lines.push(failure.advice);
 
   const hasPassedHere = state === 'ok' && status.node === undefined;
-  if (isUpdate && hasPassedHere && lastPass !== undefined && !hasOnlyGuides(lastPass, settings))
-    lines.push(`Published ${lastPass.publishedIds.length}, retired ${lastPass.retired.length}.`);
+  if (isUpdate && hasPassedHere && lastPass !== undefined && !hasOnlyGuides(lastPass, settings)) {
+    const { publishedIds, retired, drafted = [] } = lastPass;
+    lines.push(`Published ${publishedIds.length}, retired ${retired.length}.`);
+    if (drafted.length > 0) lines.push(`Made drafts, because they aren't pushed yet: ${drafted.length}`);
+  }
 
   lines.push(...formatNotices(status), ...formatPass(status, printedLines));
   return formatLines(`${project}: ${describeState(status)}`, lines);
@@ -375,6 +381,7 @@ function toReportJson(report: PassReport) {
     published: publishedIds.length,
     awaiting_reread: waiting,
     retired,
+    drafted: report.drafted,
     held: heldEntries,
     problems,
     notes,

@@ -73,7 +73,7 @@ export const countImages = ({ additions, guideStarts = [] }: OrganizationPreview
   [...additions, ...guideStarts].reduce((sum, { preview }) => sum + (preview.guides?.images?.count ?? 0), 0);
 
 function formatAddition({ repository: { name, isArchived, isPrivate }, preview }: Addition, wording: Wording): string {
-  const { settings, found, retired, held, problems, leftOut, replaces } = preview;
+  const { settings, found, retired, drafted = [], held, problems, leftOut, replaces } = preview;
   const guideCount = settings.guides === true ? countGuides(preview) : 0;
   const hasOtherContent = found.entries + found.rules + guideCount > 0;
 
@@ -88,6 +88,7 @@ function formatAddition({ repository: { name, isArchived, isPrivate }, preview }
 
   // What the operator should know before confirming.
   if (retired.length > 0) facts.push(`retires ${retired.length} that the branch doesn't have`);
+  if (drafted.length > 0) facts.push(`makes drafts of ${drafted.length} that aren't pushed`);
   if (held.length > 0) facts.push(`${held.length} held back`);
   if (problems.length > 0) facts.push(pluralize(problems.length, 'problem'));
   if (leftOut.length > 0) facts.push(`${pluralize(leftOut.length, 'folder')} left out`);

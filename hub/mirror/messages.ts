@@ -199,6 +199,8 @@ export interface PassReport {
   readonly unpublishedRecords: readonly string[];
   /** An entry has a `file` if that is still there, but the entry was never a record. */
   readonly retired: readonly { readonly id: string; readonly title: string; readonly file?: string }[];
+  /** The entries that become drafts, because they were shared but never pushed. */
+  readonly drafted?: readonly { readonly id: string; readonly title: string }[];
   readonly held: readonly HeldEntry[];
   readonly readerNotes: readonly ReaderNote[];
   /** Why readers may get something other than the tip. */
@@ -212,6 +214,8 @@ export interface PassReport {
 
 export interface PassPlan extends PassReport {
   readonly guideUpdate?: GuideUpdate;
+  /** The published records that have become private, and must be hidden. */
+  readonly privateIds: readonly string[];
   readonly versions: readonly PublishedEntry[];
 }
 

@@ -80,6 +80,7 @@ const withoutChanges = (pass: PassResult): PassResult => ({
   ...pass,
   publishedIds: [],
   retired: [],
+  drafted: [],
   ...(pass.guides && { guides: { ...pass.guides, indexedCount: 0 } }),
 });
 

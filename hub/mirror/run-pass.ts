@@ -11,6 +11,7 @@ import { MAX_BATCH_ENTRIES, MAX_CONTENT_BYTES } from '../../core/base/limits';
 import { DAY_MS, HOUR_MS, pluralize } from '../../core/base/units';
 import type { PublishedEntry } from '../../core/model/entry/entry';
 import type { Baseline, StoredMirror } from '../data-dir/mirror-list';
+import { markEntries, OPERATOR } from '../engine/mark-entries';
 import type { LineCounts } from '../engine/project-lines';
 import { handlePublish } from '../server/publish';
 import { createOldEpochError } from '../state/mirrors';
@@ -87,6 +88,22 @@ async function publish(
   }
   if (rejections.length === 0) return storedCount;
   throw new HubError('invalid', `The hub rejected ${pluralize(rejections.length, 'version')}. ${rejections[0] ?? ''}`);
+}
+
+/** Takes all versions of these records from readers. Unlike a redaction, an operator can undo that. */
+async function hidePrivateRecords(
+  { hub }: PassContext,
+  { project, publisher }: StoredMirror,
+  ids: readonly string[],
+  signal: AbortSignal,
+): Promise<void> {
+  for (const id of ids) {
+    signal.throwIfAborted();
+    if (hub.mirrorAdmin.findPublisher(project, publisher) === undefined) throw createOldEpochError();
+    const request = { mark: 'hidden', reason: 'Its file is private.', of: { origin: project, id } } as const;
+    const { count } = await markEntries(hub.engine, hub.hiddenEntries.sequences, request, OPERATOR, hub.summary);
+    hub.audit.note('mark', { by: 'mirror', mark: 'hidden', count, origin: project, entry_id: id });
+  }
 }
 
 /** Rethrows an error, with a long wait if the clone didn't fit. Each attempt downloads all of it again. */
@@ -240,7 +257,7 @@ export async function planClone(
   const clone = context.clones.getPath(mirror);
   const settings = { ...mirror, agreedGuides, unpublishedRecords, shadowedImages };
   const request = { clone, settings, log, allowed, guides, lastCommit: findLastCommit(context, project) };
-  const { versions, guideUpdate, ...plan } = await process.call('plan', request, signal).catch(
+  const { versions, guideUpdate, privateIds, ...plan } = await process.call('plan', request, signal).catch(
     onHubError(async (error): Promise<never> => {
       // The commit that can't be read may have deleted a guide, or turned guides off.
       if (guides !== undefined && commit !== request.lastCommit && !error.codeInfo.retry)
@@ -249,11 +266,18 @@ export async function planClone(
     }),
   );
 
+  // Hiding changes what the gate holds back, so the rest is planned again.
+  if (isRunner && privateIds.length > 0) {
+    await hidePrivateRecords(context, mirror, privateIds, signal);
+    const report: PassResult = { ...plan, publishedIds: [], retired: [], drafted: [], commit, guideRevision, counts };
+    return { versions: [], report, applied: false, isPartial };
+  }
+
   // The gate learns a lost hidden entry's lines from the log, so such entries go first, and the rest is planned again.
   const awaitedIds = new Set(log.awaitedIds);
   const awaited = versions.filter(({ id }) => awaitedIds.has(id));
   if (isRunner && awaited.length > 0) {
-    const report: PassResult = { ...plan, publishedIds: [], retired: [], commit, guideRevision, counts };
+    const report: PassResult = { ...plan, publishedIds: [], retired: [], drafted: [], commit, guideRevision, counts };
     return { versions: awaited, report, applied: false, isPartial };
   }
 

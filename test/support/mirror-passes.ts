@@ -5,6 +5,7 @@ import { run } from '../../cli/run';
 import { sha256 } from '../../core/machine/files/sha256';
 import { getTitle, type PublishedEntry, type StoredEntry } from '../../core/model/entry/entry';
 import { buildVersionChains } from '../../core/model/entry/version-chains';
+import { dropDemoted } from '../../core/model/lifecycle/demotion';
 import { isRemoval } from '../../core/model/lifecycle/verdicts';
 import { encodeJsonString, hashContent } from '../../core/model/protocol/log-line';
 import type { Baseline } from '../../hub/data-dir/mirror-list';
@@ -92,7 +93,9 @@ export class Mirror {
     const chains = [...new Set(buildVersionChains(this.log).values())];
     return Object.fromEntries(
       chains.flatMap((chain) => {
-        const shown = chain.findLast(({ id, meta }) => meta?.draft === undefined && !this.withheldIds.includes(id));
+        const shown = dropDemoted(chain).findLast(
+          ({ id, meta }) => meta?.draft === undefined && !this.withheldIds.includes(id),
+        );
         return shown === undefined || isRemoval(shown.content) ? [] : [[chain[0]?.sequence, getTitle(shown.content)]];
       }),
     ) as Record<number, string>;

@@ -101,6 +101,12 @@ function readOutlinesBeside(root: string, records: readonly DecisionRecord[], re
   return readNeighbors(root, listNeighbors(wholeFileRecords, splitRecordPath(record.path)[0]));
 }
 
+/** Turns `draft: true` off in a record's front matter, because it would keep the record a proposal. */
+const clearDraftMark = (text: string): string =>
+  text.replace(/^\uFEFF?(---|\+\+\+)[^]*?\n\1/, (frontMatter) =>
+    frontMatter.replace(/^(draft[ \t]*[:=][ \t]*["']?)(?:true|yes|y|on|1)\b/im, '$1false'),
+  );
+
 function toEdit(
   root: string,
   records: readonly DecisionRecord[],
@@ -115,7 +121,11 @@ function toEdit(
   const mention = successor && toMention(successor, record.path);
   const baseText = mention === undefined ? previousText : removeSupersedes(previousText, mention);
   const status = { kind, successor: mention, reason: reason && escapeInline(reason.trim().replaceAll(/\s+/g, ' ')) };
-  const text = editStatus(baseText, status, readOutlinesBeside(root, records, record));
+  const text = editStatus(
+    kind === 'accepted' ? clearDraftMark(baseText) : baseText,
+    status,
+    readOutlinesBeside(root, records, record),
+  );
   if (text !== undefined) return { kind: 'record', path: record.path, text, previousText };
   throw createStatusError(
     record,

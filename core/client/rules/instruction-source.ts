@@ -6,7 +6,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { normalizeNewlines } from '../../base/decode';
-import { splitPage } from '../../documents/guides/read-front-matter';
+import { splitPage } from '../../documents/records/read-front-matter';
 import { listDirectory, readSmallFile } from '../../machine/files/regular-file';
 import { toRelativePath } from '../../machine/files/relative-path';
 import {

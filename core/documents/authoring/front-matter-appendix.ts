@@ -6,10 +6,10 @@
 import { LEADING_COMMENTS, splitFrontMatter } from '../../model/context-files/front-matter';
 import { type EntryType, normalizeContent } from '../../model/entry/entry';
 import { renderField } from '../../model/fields/labels';
-import { splitPage } from '../guides/read-front-matter';
 import type { LabeledPart } from '../records/formats/labels';
 import { writeCode } from '../records/formats/markdown-writer';
 import { splitSettings } from '../records/read-file';
+import { splitPage } from '../records/read-front-matter';
 import { isStatusName } from '../records/writing/status-style';
 import { joinParagraphs } from './entry-parts';
 import { isIncidentState } from './learning-status';

@@ -8,7 +8,7 @@
 import { lazy } from '../../base/lazy';
 import { renderLabel } from '../../model/fields/labels';
 import { writeImage, writeLink, writeQuote } from '../records/formats/markdown-writer';
-import { splitPage } from './read-front-matter';
+import { splitPage } from '../records/read-front-matter';
 import type { TagPrinter } from './site-code';
 
 /** An argument's text, or undefined if it is anything other than strings. */

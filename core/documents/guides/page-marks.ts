@@ -14,8 +14,9 @@ import { getParent } from '../../base/parent-folder';
 import { toLf } from '../../model/context-files/fields';
 import { splitPageByLines } from '../../stored-forms/front-matter-lines';
 import { getName } from '../records/paths';
-import { hasDraftName, hasUnpublishedField, hasUnpublishedLine, isDraftTitle } from './draft-marks';
-import { splitPage } from './read-front-matter';
+import { hasMark, listPossibleFields } from '../records/private-pages';
+import { splitPage } from '../records/read-front-matter';
+import { hasDraftName, isDraftTitle } from './draft-marks';
 
 type FolderReason = 'generated' | 'data';
 
@@ -62,16 +63,12 @@ function isIncidentReport(title: string | undefined, body: string): boolean {
   return INCIDENT_SECTIONS.every((section) => headings.some((heading) => section.test(heading)));
 }
 
-/**
- * Whether any way of parsing the page shows a draft. To YAML, `draft:true` isn't a field, but its author means a draft.
- */
+/** Whether any way of parsing the page shows that it is private or a draft. */
 function isUnpublished(page: string, text: string): boolean {
-  const parsed = splitPage(text);
-  return (
-    [splitPageByLines(text), parsed].some(
-      ({ fields, body }) => hasUnpublishedField(fields) || isDraft(page, fields.get('title'), body),
-    ) || hasUnpublishedLine(parsed.unparsed ?? '')
-  );
+  const possibleFields = listPossibleFields(page, text);
+  if (hasMark(possibleFields, 'private') || hasMark(possibleFields, 'draft')) return true;
+  if (possibleFields.some(([name, value]) => /^status$/i.test(name) && /^draft$/i.test(value))) return true;
+  return [splitPageByLines(text), splitPage(text)].some(({ fields, body }) => isDraft(page, fields.get('title'), body));
 }
 
 function readMarks(page: string, bytes: Uint8Array): PageMarks {

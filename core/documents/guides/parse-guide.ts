@@ -18,6 +18,7 @@ import { decodeSource, isOnlyPointer, normalizeText } from '../records/formats/s
 import { convertFileNameToTitle } from '../records/formats/titles';
 import { expandToctrees } from '../records/formats/toctree';
 import { getName } from '../records/paths';
+import { splitPage } from '../records/read-front-matter';
 import { createHelperPrinter } from './erb-helpers';
 import type { Guide } from './guide';
 import { buildLineMap } from './line-map';
@@ -25,7 +26,6 @@ import { isTemplatedPage } from './page-names';
 import { MAX_TITLE_LENGTH, toTitle } from './page-title';
 import { sparePercentSigns } from './percent-signs';
 import { readFacts } from './read-facts';
-import { splitPage } from './read-front-matter';
 import { removeErb, removeSiteComments } from './site-code';
 
 /** How far into a page its title is looked for. Badges and a logo may come first. */

@@ -7,6 +7,7 @@
 import { getParent } from '../../base/parent-folder';
 import { isAgentInstructions, isRuleFile } from '../records/formats/source-locations';
 import { getName, listParents } from '../records/paths';
+import { PRIVATE_FOLDER, PRIVATE_NAME } from '../records/private-pages';
 import { hasDate, isIndexName, removeExtension, toWords } from './page-names';
 import { isVersionName, type PageTree } from './page-tree';
 import type { Omission, Reason } from './reasons';
@@ -21,7 +22,7 @@ const findReason = (rules: Rules, words: string): Reason | undefined =>
 
 /** These folders mean the same everywhere. */
 const FOLDERS: Rules = [
-  ['private', anyOf('(?:.* )?(?:private|confidential)(?: (?:docs?|notes))?', 'hr|personal|personnel|salaries')],
+  ['private', PRIVATE_FOLDER],
   ['old_version', anyOf('versioned \\w+(?: archived?)?')],
   [
     'archive',
@@ -67,7 +68,7 @@ const SERIES_FOLDERS: Rules = [
 const MAX_PAGES_ABOUT_POSTS = 5;
 
 const NAMES: Rules = [
-  ['private', anyOf('(?:private|confidential|personal)(?: notes)?')],
+  ['private', PRIVATE_NAME],
   ['changelog', anyOf('(?:\\w+ )?change ?log(?: (?:v?\\d.*|old|archive|api))?|release ?notes(?: v?\\d.*)?')],
   [
     'notice',

@@ -9,10 +9,12 @@ import { lazy } from '../../base/lazy';
 import { MAX_CONTENT_BYTES } from '../../base/limits';
 import { getParent } from '../../base/parent-folder';
 import { findConflicts } from '../../model/context-files/conflict-markers';
+import { toLf } from '../../model/context-files/fields';
 import type { Candidate } from './candidates';
 import type { ReadCandidate } from './discover';
 import { decodeSource } from './formats/source-text';
 import { getName } from './paths';
+import { hasMark, listPossibleFields } from './private-pages';
 import { type FileFacts, readRecordFile } from './read-file';
 import type { FileTree } from './record';
 
@@ -38,6 +40,13 @@ function listFilesAndFolders(files: readonly string[]): ReadonlySet<string> {
 
 /** Matches a path that is empty, absolute, or starts with `.` or `..` as a folder. */
 const OUTSIDE_PROJECT = /^(?:$|\/|\.\.?(?:\/|$))/;
+
+/** A mark applies to every record in its file, and so to a whole decision log. */
+function addMarks(facts: FileFacts, path: string, text: string): FileFacts {
+  const fields = listPossibleFields(path, toLf(text));
+  const marks = (['private', 'draft'] as const).filter((mark) => hasMark(fields, mark));
+  return marks.length === 0 ? facts : { ...facts, records: facts.records.map((record) => ({ ...record, marks })) };
+}
 
 export class FileReader {
   /** Why each unreadable file couldn't be read. */
@@ -121,10 +130,11 @@ export class FileReader {
     const lookups = new Map<string, boolean>();
     // A `kep.yaml` is parsed as a record that has only front matter.
     const document = path.endsWith('.yaml') ? `---\n${text}\n---\n` : text;
-    const facts = readRecordFile({ path, name, mayBeLog }, document, (target) => {
+    const parsed = readRecordFile({ path, name, mayBeLog }, document, (target) => {
       lookups.set(target, this.exists(target));
       return this.exists(target);
     });
+    const facts = addMarks(parsed, path, document);
     this.facts.set(path, facts);
     this.cache?.set(path, { name, mayBeLog, facts, lookups: [...lookups] });
   }

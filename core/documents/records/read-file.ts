@@ -33,6 +33,7 @@ import { findHeadings } from './formats/section-tree';
 import { isOnlyPointer, normalizeText } from './formats/source-text';
 import { getLogNumber } from './number';
 import { getName, isLogName, isSerialName } from './paths';
+import type { PageMark } from './private-pages';
 import { readAbout, readAuthors } from './properties';
 import type { DecisionRecord } from './record';
 import { type DateOrder, findDateOrder } from './record-date';
@@ -55,6 +56,8 @@ export interface RecordFacts
   readonly date: FoundDate | undefined;
   /** What its other dates say about an ambiguous one. */
   readonly dateOrder?: DateOrder;
+  /** What its file's front matter marks it as. `FileReader` adds this. */
+  readonly marks?: readonly PageMark[];
 }
 
 export interface FileFacts {

@@ -5,6 +5,7 @@
  * each other, and asks Git for the dates and authors that the records don't state.
  */
 
+import { getAt } from '../../base/get-at';
 import { groupBy } from '../../base/group-by';
 import { getParent } from '../../base/parent-folder';
 import { compareStrings } from '../../model/context-files/fields';
@@ -17,7 +18,8 @@ import { type FactsCache, FileReader } from './file-reader';
 import { isUnsupportedFormat } from './formats/source-locations';
 import { listNamedFolders, type NamedFolder } from './named-folders';
 import { formatLabel, getFolderSeries } from './number';
-import { isHistoricFolder, isUnreadableDocument } from './paths';
+import { isHistoricFolder, isInFolder, isUnreadableDocument } from './paths';
+import { listPrivatePlaces } from './private-pages';
 import type { RecordFacts } from './read-file';
 import type {
   DecisionRecord,
@@ -167,6 +169,31 @@ function archiveIfHistoric(facts: StyledFacts): StyledFacts {
   return isArchived ? { ...facts, status: 'Archived', stage: 'obsolete' } : facts;
 }
 
+/** Makes a record with `draft: true` a proposal, unless it is obsolete. */
+function proposeIfDraft(facts: StyledFacts): StyledFacts {
+  const isDraft = facts.marks?.includes('draft') === true && facts.stage === 'current';
+  return isDraft ? { ...facts, status: 'Draft', stage: 'proposed' } : facts;
+}
+
+/** Keeps what a record says if no draft counts as a proposal, because a hub may have stored or erased that text. */
+function addUndraftedReading(record: DecisionRecord, { status, replaces, replacedBy }: DecisionRecord): DecisionRecord {
+  const reading = { status, replaces, replacedBy };
+  if (JSON.stringify({ ...record, ...reading }) === JSON.stringify(record)) return record;
+  return { ...record, formerReadings: [reading, ...(record.formerReadings ?? [])] };
+}
+
+/**
+ * Whether a record has a private mark or is in a private folder. As with guides, a team can publish such a folder by
+ * spelling it out. Another tool's setting doesn't count, because it says nothing about readers.
+ */
+function isPrivate({ source, marks = [] }: RecordFacts, named: readonly NamedFolder[]): boolean {
+  if (marks.includes('private')) return true;
+  const chosen = named.filter(({ setting, isListed }) => setting === undefined || isListed === true);
+  const isChosen = (place: string): boolean =>
+    chosen.some(({ path }) => isInFolder(path, place) && isInFolder(source.normalize('NFC'), path));
+  return !listPrivatePlaces(source.normalize('NFC')).every(isChosen);
+}
+
 /** Matches a status that needs no successor to make a record obsolete, such as `Rejected` or `Deprecated`. */
 const RETIRED_WITHOUT_SUCCESSOR = /^(?:reject|deprec|withdr|retired)/i;
 
@@ -293,22 +320,30 @@ export async function readRecords(
   // Link the records that replace each other.
   const filesByFolder = [...groupBy(selected, ({ home }) => home).values()];
   const statedFacts = filesByFolder.flatMap(applyFolderStyle).sort((a, b) => compareStrings(a.source, b.source));
-  const facts = statedFacts.map(archiveIfHistoric);
+  const undraftedFacts = statedFacts.map(archiveIfHistoric);
+  const facts = undraftedFacts.map(proposeIfDraft);
   const linked = linkRecords(facts);
   for (const { source, text } of linked.notices) notes.push({ path: source, message: `${capitalize(text)}.` });
 
   // Ask Git about the records that lack a date or an author.
   const incompleteFiles = listIncompleteFiles(facts);
   const origins = incompleteFiles.length === 0 ? undefined : await tree.findOrigins?.(incompleteFiles);
-  const records = linked.records.map((record) => toRecord(record, origins?.get(record.source), notes));
+  const records = linked.records.map((linkedRecord): DecisionRecord => {
+    const record = toRecord(linkedRecord, origins?.get(linkedRecord.source), notes);
+    return isPrivate(linkedRecord, named) ? { ...record, isPrivate: true } : record;
+  });
   const hasChanged = linked.hasCrossedFolders || facts.some((record, index) => record !== statedFacts[index]);
   const toRecords = (formerFacts: readonly StyledFacts[], mayCrossFolders: boolean): DecisionRecord[] =>
     linkRecords(formerFacts, { mayCrossFolders }).records.map((record) =>
       toRecord(record, origins?.get(record.source), []),
     );
 
+  const withReadings = addFormerReadings(records, statedFacts, { hasChanged, archiveIfHistoric, toRecords });
+  const hasDrafts = facts.some((record, index) => record !== undraftedFacts[index]);
+  const undrafted = hasDrafts ? toRecords(undraftedFacts, true) : undefined;
+
   return {
-    records: addFormerReadings(records, statedFacts, { hasChanged, archiveIfHistoric, toRecords }),
+    records: undrafted?.map((former, index) => addUndraftedReading(getAt(withReadings, index), former)) ?? withReadings,
     folders: [...homes].sort(compareStrings),
     doubtful: doubted.map(([first]) => ({
       path: (first?.home ?? '') || '.',

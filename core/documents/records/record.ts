@@ -53,6 +53,8 @@ export interface DecisionRecord extends RecordLocation {
   readonly summary: string;
   /** The whole file as Markdown with LF line ends, including its front matter, but without its title and comments. */
   readonly document: string;
+  /** Set if a mark or its folder keeps it from readers. See `private-pages.ts`. */
+  readonly isPrivate?: true;
   /**
    * The facts that differ in the texts which a hub may have stored or erased for this record (see `addFormerReadings`).
    * They only serve to recognize those texts, and must never be shared.

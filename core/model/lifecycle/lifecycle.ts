@@ -15,8 +15,8 @@
  * Invariants of this folder:
  * - The result depends only on the versions that the reader may see. Entries get the same result in whichever
  *   order they are asked about. Otherwise, a list and a search could disagree.
- * - A draft never changes what readers get as current. A retirement waits until its successor is neither a draft nor a
- *   proposal.
+ * - A draft never changes what readers get as current, except for a mirror's demotion (`demotion.ts`). A retirement
+ *   waits until its successor is neither a draft nor a proposal.
  * - A chain of replacements has one end, even if it is a cycle. If B replaces A, and later A replaces B, the latest
  *   step decides, and A "wins" the cycle. If A is only made current again, both are current, and A reports a conflict
  *   with B.
@@ -35,6 +35,7 @@ import { REPLACES_MARKER } from '../fields/markers';
 import { parseRecordContent } from '../fields/record-content';
 import type { DeclaredStage } from '../fields/status';
 import { decideStage, type StageFacts } from './decide-stage';
+import { dropDemoted, isDemotion } from './demotion';
 import { endsDraft, findDraftEnds, isWithdrawal } from './draft-ends';
 import { isImported } from './imports';
 import { findNews } from './news';
@@ -114,7 +115,7 @@ const isRetired = hasStage('obsolete');
 /** Whether a version retires its entry without a reference to follow. Its status may name a successor in words. */
 const isRetiredWithoutReference = (version: Version | undefined): boolean =>
   version !== undefined && isRetired(version) && findSuccessorReference(version.content) === undefined;
-const listFinal = (versions: Versions): Version[] => versions.filter((version) => !isDraft(version));
+const listFinal = (versions: Versions): Version[] => dropDemoted(versions).filter((version) => !isDraft(version));
 
 /** Whether an entry is or was more than a draft or a proposal. One that was turned down never was. */
 function wasEverInEffect(versions: Versions): boolean {
@@ -212,7 +213,7 @@ function findResponsibleClient(versions: readonly Version[], { id }: VersionName
 export function listOpenDrafts([first, ...later]: Versions): readonly Version[] {
   const versions: Versions = [first, ...later.filter((version) => !endsDraft(version))];
   const last = listFinal(versions).at(-1);
-  if (last === undefined) return isRemoval(getNewest(versions).content) ? [] : versions;
+  if (last === undefined) return isRemoval(getNewest(versions).content) ? [] : dropDemoted(versions);
 
   const index = versions.indexOf(last);
   const start = isMerge(versions, last) ? versions.indexOf(findIntroducingVersion(versions, last)) : index;
@@ -233,7 +234,7 @@ export function listOpenDrafts([first, ...later]: Versions): readonly Version[] 
 function describePending(newest: Version, shown: Version, isMoot: boolean, end: DraftEnd | undefined): LifecycleFields {
   const { client = '', content, meta } = newest;
   const draft = { client, ...(meta?.draft !== undefined && { branch: meta.draft, url: findBranchUrl(meta) }), ...end };
-  if (newest === shown) return isDraft(newest) ? { draft } : {};
+  if (newest.sequence === shown.sequence && newest.id === shown.id) return isDraft(newest) ? { draft } : {};
   if (hasDraftText(shown, newest)) return {};
 
   const proposed = { title: getTitle(content), content, declaredStage: getDeclaredStage(newest) };
@@ -243,11 +244,15 @@ function describePending(newest: Version, shown: Version, isMoot: boolean, end: 
 /** Finds the newest version that hasn't expired and wasn't withdrawn, or else the newest that has a text of its own. */
 function findNewestLive(versions: Versions, draftEnds: ReadonlyMap<Version, DraftEnd>): Version {
   return (
-    versions.findLast((version) => !draftEnds.has(version)) ??
+    dropDemoted(versions).findLast((version) => !draftEnds.has(version)) ??
     versions.findLast((version) => !isWithdrawal(version)) ??
     versions[0]
   );
 }
+
+/** A demotion only repeats a user's text, so it is shown as that user's draft. */
+const creditAuthor = (versions: Versions, version: Version): Version =>
+  isDemotion(version) ? { ...version, client: findIntroducingVersion(versions, version).client } : version;
 
 const isSameProject = (a: Versions, b: Versions): boolean => a[0].origin === b[0].origin;
 
@@ -289,7 +294,12 @@ export class Lifecycles {
     // There is nothing to announce about a retirement if the entry is obsolete anyway, or its successor was withdrawn.
     const successor = this.findNamedSuccessor(newest);
     const isAbandoned = successor !== undefined && isRetired(getNewest(successor)) && !wasEverInEffect(successor);
-    const pending = describePending(newest, shown, stage === 'obsolete' || isAbandoned, draftEnds.get(newest));
+    const pending = describePending(
+      creditAuthor(versions, newest),
+      shown,
+      stage === 'obsolete' || isAbandoned,
+      draftEnds.get(newest),
+    );
     // The winner of a cycle shows an earlier text. Its newest version is a draft only if it came from a branch.
     const omitsDraft = hasWonCycle && pending.draft?.branch === undefined;
 
@@ -380,7 +390,7 @@ export class Lifecycles {
       isReplaced: end !== versions,
       awaitsSuccessor: this.isPremature(shown),
       hasWonCycle,
-      isOnlyOnBranch: versions.every(isDraft),
+      isOnlyOnBranch: listFinal(versions).length === 0,
     };
   }
 

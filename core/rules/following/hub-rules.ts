@@ -2,6 +2,7 @@
 
 import { entryKey, type Flag, type StoredEntry } from '../../model/entry/entry';
 import { groupRuleVersions } from '../../model/entry/rule-id';
+import { dropDemoted, isDemotion } from '../../model/lifecycle/demotion';
 import { repositoryClientName } from '../../model/protocol/roles';
 import { formatDeletedRuleEntry } from '../formats/rule-entry';
 
@@ -29,8 +30,8 @@ export interface HubRule {
 }
 
 /** Whether a version was published with the project's repository token, instead of from someone's working copy. */
-export const isReviewedVersion = ({ client, origin }: Pick<StoredEntry, 'client' | 'origin'>): boolean =>
-  client === repositoryClientName(origin);
+export const isReviewedVersion = (version: Pick<StoredEntry, 'client' | 'origin' | 'meta'>): boolean =>
+  version.client === repositoryClientName(version.origin) && !isDemotion(version);
 
 /** Whether followers may get a version. */
 export const isVersionInEffect = (version: StoredEntry, isReviewRequired: boolean): boolean =>
@@ -47,7 +48,7 @@ export function resolveHubRules(
   const rules = new Map<string, HubRule>();
   for (const [ruleId, versions] of groupRuleVersions(log.versions)) {
     const newestVersion = versions.at(-1);
-    const effectiveVersion = versions.findLast((version) => isVersionInEffect(version, isReviewRequired));
+    const effectiveVersion = dropDemoted(versions).findLast((version) => isVersionInEffect(version, isReviewRequired));
     const isDeleted = effectiveVersion?.content === formatDeletedRuleEntry(ruleId);
     // A flag still applies if the flagged text is published again.
     const flags = versions

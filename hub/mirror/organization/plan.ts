@@ -100,8 +100,9 @@ export const createTakenError = (project: string): HubError =>
   new ProjectTakenError(`${project} already has another mirror.`);
 
 /** Says what a new mirror would take from its project, which only an operator may decide. */
-function describeLoss({ retired, replaces, settings: { project } }: MirrorPreview): string | undefined {
+function describeLoss({ retired, drafted = [], replaces, settings: { project } }: MirrorPreview): string | undefined {
   if (retired.length > 0) return `retire ${pluralize(retired.length, 'entry', 'entries')} of ${project}`;
+  if (drafted.length > 0) return `make drafts of ${pluralize(drafted.length, 'entry', 'entries')} of ${project}`;
   return replaces && `revoke the ${replaces} of the share job in ${project}`;
 }
 

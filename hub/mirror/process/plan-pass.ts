@@ -19,6 +19,7 @@ import { addLinkFolder } from '../../../core/model/entry/file-via';
 import { formatMirrorTool, parseMirrorMeta, REREAD_TOOL } from '../../../core/model/entry/mirror-meta';
 import { buildVersionChains } from '../../../core/model/entry/version-chains';
 import { setStatusField } from '../../../core/model/fields/edit';
+import { DEMOTION_TOOL } from '../../../core/model/lifecycle/demotion';
 import { markImport, markLateArrivals } from '../../../core/model/lifecycle/imports';
 import { isRemoval, NOT_A_RECORD_STATUS, REMOVED_STATUS } from '../../../core/model/lifecycle/verdicts';
 import type { ReaderNote } from '../../../core/model/protocol/mirror';
@@ -29,8 +30,9 @@ import { formatDeletedRuleEntry } from '../../../core/rules/formats/rule-entry';
 import type { Upgrade } from '../../stored-forms/legacy-entries';
 import { MAX_READER_NOTES } from '../limits';
 import type { FileProblem, HeldEntry, PassPlan } from '../messages';
-import type { Chain, LoggedVersion, ProjectChains, TipItem } from '../tip/tip';
+import { type Chain, isPrivateItem, type LoggedVersion, type ProjectChains, type TipItem } from '../tip/tip';
 import { findItemHold, type HoldInput } from './find-hold';
+import { isDemoted } from './unpushed-entries';
 
 /** A problem that may be why the tip lacks an entry. That entry isn't retired. */
 export interface Doubt extends FileProblem {
@@ -41,6 +43,10 @@ export interface PassInput extends HoldInput {
   readonly project: string;
   /** No two of them belong to the same chain. */
   readonly items: readonly TipItem[];
+  /** The chains of private records. A pass hides them, whereas retiring one would publish its text again. */
+  readonly privateChains: ReadonlySet<Chain>;
+  /** The chains that users have shared, and that the branch never had. */
+  readonly unpushedChains: ReadonlySet<Chain>;
   readonly upgrade: Pick<Upgrade, 'findLeftover' | 'updateStatus'>;
   /** Says why something that the tip lacks may only be out of reach, in which case it isn't retired. */
   readonly findDoubt: (chain: Chain, shown: LoggedVersion) => Doubt | undefined;
@@ -158,6 +164,7 @@ interface PlanInProgress {
   readonly versions: PublishedEntry[];
   readonly publishedIds: string[];
   readonly retired: PassPlan['retired'][number][];
+  readonly drafted: { readonly id: string; readonly title: string }[];
   readonly held: HeldEntry[];
   readonly readerNotes: ReaderNote[];
   readonly problems: FileProblem[];
@@ -168,6 +175,12 @@ interface PlanInProgress {
 function buildStatusVersion(chain: Chain, shown: LoggedVersion, content: string, input: PassInput): PublishedEntry {
   const kind = parseMirrorMeta(shown)?.isRecord === true ? 'record' : chain.kind;
   return buildMirrorVersion({ kind, id: chain.id, type: shown.type, content }, chain, input);
+}
+
+/** Builds the version that makes a draft of the text that readers have. */
+function buildDemotion(chain: Chain, shown: LoggedVersion, input: PassInput): PublishedEntry {
+  const version = buildStatusVersion(chain, shown, shown.content, input);
+  return addRepeatMark({ ...version, meta: { ...version.meta, tool: DEMOTION_TOOL, draft: '' } });
 }
 
 /**
@@ -207,7 +220,7 @@ function planItems(input: PassInput, plan: PlanInProgress): void {
   for (const item of items.toSorted((a, b) => compareNewestFirst(b, a))) {
     const chain = chains.find(item.id, item.kind);
     const isUnsharedGuideline = item.isGuideline === true && chain === undefined;
-    if (isPublished(item, chain, chains) || isUnsharedGuideline) continue;
+    if (isPublished(item, chain, chains) || isUnsharedGuideline || isPrivateItem(item)) continue;
 
     // Readers have this record and keep its text, so the new text needs no checks yet.
     if (item.waits === true && item.kind === 'record' && chain?.lastFinal?.isWithheld === false) {
@@ -247,7 +260,7 @@ function planRetirements(input: PassInput, plan: PlanInProgress): void {
   const unpublishedFiles = new Set([...plan.held, ...plan.problems].map(({ file }) => file));
   for (const chain of chains.all) {
     const { id, shown } = chain;
-    if (shown === undefined || presentChains.has(chain)) continue;
+    if (shown === undefined || presentChains.has(chain) || input.privateChains.has(chain) || isDemoted(chain)) continue;
     const removal = formatRemoval(chain, shown, project);
     if (removal === undefined) continue;
 
@@ -264,6 +277,12 @@ function planRetirements(input: PassInput, plan: PlanInProgress): void {
       const version = buildStatusVersion(chain, shown, setStatusField(shown.content, NOT_A_RECORD_STATUS), input);
       plan.versions.push(addBacklogMark({ ...version, timestamp: shown.timestamp }));
       plan.retired.push({ id, title: getTitle(shown.content), file });
+      continue;
+    }
+
+    if (input.unpushedChains.has(chain)) {
+      plan.versions.push(buildDemotion(chain, shown, input));
+      plan.drafted.push({ id, title: getTitle(shown.content) });
       continue;
     }
 
@@ -307,6 +326,7 @@ export function planPass(input: PassInput): Pick<PassPlan, keyof PlanInProgress>
     versions: [],
     publishedIds: [],
     retired: [],
+    drafted: [],
     held: [],
     readerNotes: [],
     problems: [],

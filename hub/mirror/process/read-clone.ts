@@ -42,7 +42,15 @@ import { readBaseline } from '../../stored-forms/baseline';
 import { Upgrade } from '../../stored-forms/legacy-entries';
 import { createLegacyLayout } from '../../stored-forms/legacy-layout';
 import type { CallRequest, FileProblem, PassPlan, PlanRequest, ProjectInfo, ProjectLog } from '../messages';
-import { formatLocation, type LoggedVersion, ProjectChains, requireItemCount, type TipItem } from '../tip/tip';
+import {
+  type Chain,
+  formatLocation,
+  isPrivateItem,
+  type LoggedVersion,
+  ProjectChains,
+  requireItemCount,
+  type TipItem,
+} from '../tip/tip';
 import { TipFiles, tryRead } from '../tip/tip-files';
 import { findWithheldRecords, listDeleted, listUnpublishedRecords, markFormerChapters } from './deleted-records';
 import { createDoubtFinder, type FormerPaths, type Tip } from './doubts';
@@ -51,12 +59,14 @@ import { matchEntries } from './match-entries';
 import { findOrigins } from './origins';
 import { planGuides } from './plan-guides';
 import { planPass } from './plan-pass';
+import { findPrivateChains, listPrivateFiles } from './private-records';
 import { readTipEntries } from './read-entries';
 import { readTipRecords } from './read-records';
 import { readTipRules } from './read-rules';
 import { readWithheldText } from './read-withheld';
 import { readFormerIds } from './renames';
 import { requireRelatedHistory, requireSameFolders } from './same-source';
+import { findUnpushedChains } from './unpushed-entries';
 
 /** Turns a project's folder into the start of its files' paths: `api/` for `api`, and nothing for the root. */
 const toPrefix = (folder: string): string => (folder === '' ? '' : `${folder}/`);
@@ -139,6 +149,7 @@ async function readRenames(
   const tipPaths = [
     ...records.all.map((record) => record.path),
     ...records.failures.keys(),
+    ...listPrivateFiles(tip),
     ...rules.items.map(({ file }) => file),
   ];
   const { formerPaths } = await readHistory(hasErasedEntry || hasLostEntry || isPathGone ? tipPaths : []);
@@ -252,14 +263,19 @@ async function readTip({ clone, settings }: PlanRequest, readHistory: HistoryRea
 
 /** Builds the part of the operator's report that says what the commit has, and what was left out. */
 function describeTip({ files, records }: Tip, items: readonly TipItem[], chains: ProjectChains, folder: string) {
-  const count = (kind: TipItem['kind']): number => items.filter((item) => item.kind === kind).length;
+  const count = (kind: TipItem['kind']): number =>
+    items.filter((item) => item.kind === kind && !isPrivateItem(item)).length;
   const guidelineCount = items.filter(({ id, isGuideline }) => isGuideline === true && !chains.find(id)).length;
 
   const nestedProjectNotes = files.nestedProjects.map((file) => ({
     file,
     message: `It is a nested project, and is left out. To mirror it too, use --folder ${toPrefix(folder)}${file}.`,
   }));
-  const notes: FileProblem[] = [...nestedProjectNotes, ...records.notes];
+  const privateNotes = items.filter(isPrivateItem).map(({ file }) => ({
+    file,
+    message: "It is private, because of its front matter or its folder, so it isn't published.",
+  }));
+  const notes: FileProblem[] = [...nestedProjectNotes, ...privateNotes, ...records.notes];
   if (guidelineCount > 0) {
     const message = `Imported guidelines stay in their project until a user shares them (${guidelineCount}).`;
     notes.push({ file: CONTEXT_DIR, message });
@@ -272,6 +288,12 @@ function describeTip({ files, records }: Tip, items: readonly TipItem[], chains:
     notes: omitRepeats(notes),
   };
 }
+
+/** Lists one ID for each chain of which readers still get a version. */
+const listReadableIds = (chains: Iterable<Chain>): string[] =>
+  [...chains]
+    .map(({ versions }) => versions.find(({ isWithheld }) => !isWithheld)?.id)
+    .filter((id) => id !== undefined);
 
 /** Plans a whole pass: reads the tip and the log, gives each item its ID, then plans the entries and the guides. */
 export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
@@ -315,10 +337,13 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
   const goneRecords = [...new Set([...withheldRecords, ...missingRecords])];
   const markedItems = await markFormerChapters(request, tip, chains, upgrade.markItems(), goneRecords, readHistory);
 
+  const privateChains = findPrivateChains(tip, items, chains, formerPaths);
   const plan = planPass({
     project,
     items: markedItems,
     chains,
+    privateChains,
+    unpushedChains: await findUnpushedChains({ clone, prefix, listVersions }, chains, items),
     upgrade,
     findDoubt: createDoubtFinder(tip, settings, formerPaths),
     withheld,
@@ -335,7 +360,9 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
 
   // Complete the plan with the report, and with what the next pass must remember.
   const { versions } = plan;
-  const unpublishedFiles = new Set([...plan.held, ...plan.problems].map(({ file }) => file));
+  const unpublishedFiles = new Set(
+    [...plan.held, ...plan.problems, ...items.filter(isPrivateItem)].map(({ file }) => file),
+  );
   const unpublishedRecords = await listUnpublishedRecords(tip, readHistory, unpublishedFiles, missingRecords);
   const deletedRecords = [...withheldRecords, ...unpublishedRecords.filter((file) => missingRecords.includes(file))];
 
@@ -353,6 +380,7 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
     baseline: facts.baseline,
     templateLines,
     unpublishedRecords,
+    privateIds: listReadableIds(privateChains),
     rereadCount: plan.versions.filter(isReread).length,
     problems: omitRepeats(problems),
   };

@@ -58,6 +58,8 @@ export interface TipItem {
   readonly isFormerChapter?: boolean;
 }
 
+export const isPrivateItem = ({ record }: TipItem): boolean => record?.isPrivate === true;
+
 /** Turns a record's location into a string that can be looked up in a `Map`. */
 export const formatLocation = ({ path, key }: RecordLocation): string => `${path}\n${key}`;
 

@@ -240,7 +240,7 @@ story('an organization that nobody watches', () => {
     }
     billing.merge({ '.context/DECISIONS.md': '# Decisions\n' });
     const { stdout } = succeeded(await mirror('--now'));
-    assert.match(stdout, /billing: .*retire 1.*confirm[^]*toy: It has the same history as payments/);
+    assert.match(stdout, /billing: .*make drafts of 1.*confirm[^]*toy: It has the same history as payments/);
     assert.equal(await readStates(), 'shop ok');
   });
 

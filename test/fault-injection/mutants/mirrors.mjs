@@ -40,7 +40,45 @@ const GATE_EDITS = {
   'a merge leaves holds in the former folder': ['mergeWithheld', '...movedHolds, ', ''],
 };
 
+const PRIVATE_PAGES = ['test/unit/hub/mirror/private-pages.test.ts'];
+const UNPUBLISHED_WORK = ['test/integration/cli/mirrors/unpublished-work.test.ts'];
+
 export const mirrorPassMutants = [
+  {
+    name: 'private pages: a mirror publishes a private ADR',
+    tests: PRIVATE_PAGES,
+    edits: [['planItems', 'isPrivateItem(item)', 'false']],
+  },
+  {
+    name: 'private pages: a moved ADR is retired with its text',
+    tests: PRIVATE_PAGES,
+    edits: [['planRetirements', 'input.privateChains.has(chain)', 'false']],
+  },
+  {
+    name: 'private pages: a published ADR stays readable',
+    tests: UNPUBLISHED_WORK,
+    edits: [['planClone', 'privateIds.length > 0', 'false']],
+  },
+  {
+    name: 'private pages: a user shares a private ADR',
+    tests: UNPUBLISHED_WORK,
+    edits: [['toSendingStep', 'problem !== undefined', 'false']],
+  },
+  {
+    name: 'private pages: a draft ADR is current',
+    tests: PRIVATE_PAGES,
+    edits: [['proposeIfDraft', "facts.stage === 'current'", 'false']],
+  },
+  {
+    name: 'new mirror: an unpushed entry is retired',
+    tests,
+    edits: [['planRetirements', 'input.unpushedChains.has(chain)', 'false']],
+  },
+  {
+    name: 'new mirror: an unpushed entry stays current',
+    tests: UNPUBLISHED_WORK,
+    edits: [['dropDemoted', 'demotionIndex === -1', 'true']],
+  },
   ...Object.entries(GATE_EDITS).map(([name, edit]) => ({
     name: `gate: ${name}`,
     tests: ['test/unit/hub/mirror/gate.test.ts'],
@@ -190,7 +228,7 @@ export const mirrorPassMutants = [
     name: 'mirrored guides: a draft is published because another field is invalid',
     tests: ['test/unit/core/documents/guides/find-guides.test.ts'],
     grep: 'however that is written',
-    edits: [['hasUnpublishedLine', 'isUnpublishedValue(name, value)', 'false']],
+    edits: [['listPossibleFields', "parsed.unparsed ?? ''", "''"]],
   },
   {
     name: 'mirrored guides: an upgrade publishes new kinds of page',

@@ -8,6 +8,7 @@ import { deriveRecordId } from '../../../../core/documents/records/identity';
 import { sha256 } from '../../../../core/machine/files/sha256';
 import type { StoredEntry } from '../../../../core/model/entry/entry';
 import { parseRecordContent } from '../../../../core/model/fields/record-content';
+import { resolveHubRules } from '../../../../core/rules/following/hub-rules';
 import { MAX_ITEMS } from '../../../../hub/mirror/limits';
 import { inspectProject } from '../../../../hub/mirror/process/read-clone';
 import { listTitles, Mirror } from '../../../support/mirror-passes';
@@ -89,13 +90,37 @@ describe("a mirror's pass", () => {
       mirror.store({ id: 'utc', type: 'decision', content: 'Use UTC\n\nEveryone knows it.', meta: { draft: 'utc' } });
       mirror.store({ id: 'kafka', type: 'task', content: 'Move to Kafka', meta: { draft: '' } });
       mirror.store({ id: 'old', type: 'learning', content: 'Never committed' });
-      const { versions, retired } = await mirror.pass();
+      const { versions, retired, drafted } = await mirror.pass();
       assert.deepEqual(versions.map(({ supersedes }) => supersedes).sort(), ['old', 'rest', 'utc']);
-      assert.deepEqual(retired, [{ id: 'old', title: 'Never committed' }]);
+      assert.deepEqual([retired, drafted], [[], [{ id: 'old', title: 'Never committed' }]]);
       assert.deepEqual(mirror.listShown(), { 1: 'Use REST', 2: 'Use UTC' });
     });
 
-    it("retires what was shared from a .context that isn't committed, until it is merged", async () => {
+    it('retires a shared entry, ADR or rule only if the branch has deleted it', async () => {
+      const kept = { [QUEUE]: formatAdr('Queue'), '.context/rules/kept.md': 'Keep it simple\n' };
+      const deleted = {
+        [DECISIONS]: formatDecision('Use REST', 'rest') + formatDecision('Use UTC'),
+        [CRON]: formatAdr('Cron'),
+        [RULE]: 'Add a test\n',
+      };
+      const { versions } = await new Mirror({ ...deleted, ...kept }).pass();
+      for (const wasPushed of [true, false]) {
+        const mirror = new Mirror(wasPushed ? { ...deleted, ...kept } : kept);
+        for (const { id, type, content } of versions) mirror.store({ id, type, content });
+        const { retired, drafted = [] } = await mirror.pass({
+          [DECISIONS]: '# Decisions\n',
+          [CRON]: undefined,
+          [RULE]: undefined,
+        });
+        assert.deepEqual([retired.length, drafted.length], wasPushed ? [4, 0] : [0, 4]);
+        for (const isReviewRequired of [true, false]) {
+          const rules = resolveHubRules({ versions: mirror.log, flags: {} }, isReviewRequired);
+          assert.equal(rules.get('rule:tests')?.currentVersion, undefined);
+        }
+      }
+    });
+
+    it("makes a draft of what was shared from a .context that isn't committed, until it is merged", async () => {
       const mirror = new Mirror({ [CRON]: formatAdr('Cron') });
       mirror.store({ id: 'rest', type: 'decision', content: 'Use REST\n\nEveryone knows it.' });
       assert.deepEqual([(await mirror.pass()).problems, mirror.listShown()], [[], { 2: 'Cron' }]);
