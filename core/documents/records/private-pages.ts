@@ -68,7 +68,7 @@ export function listPrivatePlaces(file: string): readonly string[] {
   const places = listParents(file).filter((folder) => {
     const name = getName(folder);
     // A record's own folder has its title, as `0007-keep-buckets-private` does.
-    const isTitle = isSerialName(name) && toNameWords(name).split(' ').length > 2;
+    const isTitle = isSerialName(name) && /\p{L} \p{L}/u.test(toNameWords(name));
     return !isTitle && PRIVATE_FOLDER.test(toNameWords(name));
   });
   return PRIVATE_NAME.test(toNameWords(getName(file))) ? [file, ...places] : places;

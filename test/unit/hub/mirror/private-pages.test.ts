@@ -26,7 +26,7 @@ describe('a private page in a mirror', () => {
   it('is left out for the same marks and folders, as an ADR or a guide', async () => {
     const files: Record<string, string> = {
       [CRON]: `---\nprivate: false\n---\n${formatAdr('Cron')}`,
-      'docs/adr/0003-keep-it-private/README.md': formatAdr('Keep it private'),
+      'docs/adr/0003-go-private/README.md': formatAdr('Keep it private'),
       'docs/adr/0004-pay/README.md': `${MARKS[0]}${formatAdr('Pay')}`,
       'docs/adr/0004-pay/costs.md': '# Costs\n\nThey are high.\n',
       'docs/adr/0005-sell.adoc': '= Sell\n:confidential: true\n\n== Status\n\nAccepted\n\n== Decision\n\nWe sell.\n',
