@@ -15,40 +15,61 @@ export const startsOption = (line: string): boolean => OPTION_TITLE.test(HEADING
 /** Matches the title of a section that lists several options. */
 const PLURAL_TITLE = /(?:option|alternative|candidate)s\b/i;
 
-/** An option's status is the first one below its heading, or below a subheading of a section such as "Alternatives". */
-export function findOptionStatuses(text: string, fields: readonly Field[]) {
+interface Section {
+  readonly line: string;
+  readonly start: number;
+  readonly level: number;
+  /** The first status between the heading and the next one. */
+  readonly status: Field | undefined;
+}
+
+function listSections(text: string, fields: readonly Field[]): Section[] {
   const statuses = fields.filter(({ key, valueStart }) => key === 'status' && !VERDICT.test(text.slice(valueStart)));
   const headings = text.includes('\n##') ? [...blankFencedCode(text).matchAll(/(?<=\n)(#{2,6}) .*/g)] : [];
+  let next = 0;
+  return headings.map(({ 0: line, 1: marks = '', index: start }, position) => {
+    while ((statuses[next]?.span.start ?? Infinity) < start) next++;
+    const isInSection = (statuses[next]?.span.start ?? Infinity) < (headings[position + 1]?.index ?? text.length);
+    return { line, start, level: marks.length, status: isInSection ? statuses[next] : undefined };
+  });
+}
+
+/**
+ * Selects the sections with a title such as "Option B" or "Alternatives", and their subsections. Without such titles,
+ * sections of one level that each have a status are options too, as "Kafka" and "SQS" may be.
+ */
+function selectOptions(sections: readonly Section[]): Section[] {
+  let optionLevel = 0;
+  const titled = sections.filter(({ line, level }) => {
+    if (optionLevel === 0 || level <= optionLevel) optionLevel = startsOption(line) ? level : 0;
+    return optionLevel !== 0;
+  });
+  if (titled.length > 0) return titled;
+
+  const withStatus = sections.filter(({ status }) => status !== undefined);
+  const siblings = withStatus.filter(({ level }) => level === withStatus[0]?.level);
+  return siblings.length > 1 ? siblings : [];
+}
+
+/** An option's status is the first one in its section. */
+export function findOptionStatuses(text: string, fields: readonly Field[]) {
+  const sections = listSections(text, fields);
+  const options = selectOptions(sections);
+  const singleOptions = options.filter(({ line }) => !PLURAL_TITLE.test(line));
 
   const optionStatuses = new Set<Field>();
-  let optionsStart: number | undefined;
-  let optionLevel = 0;
-  let optionCount = 0;
-  let next = 0;
-  for (const [position, heading] of headings.entries()) {
-    const [line, marks = ''] = heading;
-    const { index } = heading;
-    const level = marks.length;
-    if (optionLevel === 0 || level <= optionLevel) optionLevel = startsOption(line) ? level : 0;
-    if (optionLevel === 0) continue;
-
-    optionsStart ??= index;
-    while ((statuses[next]?.span.start ?? Infinity) < index) next++;
-    const status = statuses[next];
-    const isOneOption = !PLURAL_TITLE.test(line);
-    if (isOneOption) optionCount++;
-    const end = headings[position + 1]?.index;
-    if (status === undefined || status.span.start >= (end ?? text.length)) continue;
-
+  for (const option of options) {
+    const { line, start, status } = option;
+    if (status === undefined) continue;
     // An entry's fields are usually below its text, so a lone status in the last section may be the entry's. It isn't
     // if it opens the section, or rejects the only option.
     const isOptionStatus =
-      end !== undefined ||
+      option !== sections.at(-1) ||
       optionStatuses.size > 0 ||
-      text.slice(index + line.length, status.span.start).trim() === '' ||
-      (isOneOption && optionCount === 1 && isRejection(status.value.split('\n', 1).join('')));
+      text.slice(start + line.length, status.span.start).trim() === '' ||
+      (option === singleOptions[0] && isRejection(status.value.split('\n', 1).join('')));
     if (isOptionStatus) optionStatuses.add(status);
   }
 
-  return { optionStatuses, optionsStart: optionStatuses.size === 0 ? undefined : optionsStart };
+  return { optionStatuses, optionsStart: optionStatuses.size === 0 ? undefined : options[0]?.start };
 }
