@@ -4,6 +4,7 @@
  */
 
 import { HubError } from '../../base/errors';
+import { DEFAULT_MARKER_SIZE, findConflicts } from '../../model/context-files/conflict-markers';
 
 export const AGENT_BLOCK_BEGIN = '<!-- ctx:agent begin -->';
 export const AGENT_BLOCK_END = '<!-- ctx:agent end -->';
@@ -31,8 +32,14 @@ export interface AgentBlock {
   readonly index: readonly string[];
 }
 
-/** Matches a line such as `<<<<<<< HEAD`. */
-const CONFLICT_MARKER = /^([<=>|])\1*(?: |$)/;
+/** Returns the length of the marker in a line such as `<<<<<<< HEAD`, or 0. */
+const measureMarker = (line: string): number => /^([<=>|])\1*(?= |$)/.exec(line)?.[0].length ?? 0;
+
+/** Creates a test for conflict markers. A short one counts only if a conflict uses its length, because `> ` is a quote. */
+function createMarkerTest(text: string): (line: string) => boolean {
+  const sizes = findConflicts(text).map(({ start }) => text.slice(start).search(/[^<]/));
+  return (line) => measureMarker(line) >= DEFAULT_MARKER_SIZE || sizes.includes(measureMarker(line));
+}
 
 /**
  * Finds the ctx block in an instruction file.
@@ -53,7 +60,8 @@ export function findAgentBlock(text: string): AgentBlock | undefined {
   if (lines.at(-1) === '') lines.pop();
   const indexStart = lines.includes(RULE_INDEX_MARKER) ? lines.indexOf(RULE_INDEX_MARKER) : lines.length;
   // Drop conflict markers, because a merge conflict in the index can start above the index marker.
-  const instructions = lines.slice(0, indexStart).filter((line) => !CONFLICT_MARKER.test(line));
+  const isMarker = createMarkerTest(text);
+  const instructions = lines.slice(0, indexStart).filter((line) => !isMarker(line));
   while (instructions.at(-1) === '') instructions.pop();
   return { start, end: end + AGENT_BLOCK_END.length, instructions, index: lines.slice(indexStart) };
 }

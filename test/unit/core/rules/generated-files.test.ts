@@ -224,3 +224,18 @@ describe('generated rule formats', function () {
       assert.throws(() => classifyGitAddress(address), { code: 'config' });
   });
 });
+
+describe("the instructions in an agent's file", () => {
+  const readInstructions = (lines: readonly string[]): readonly string[] | undefined =>
+    findAgentBlock(formatAgentBlock(lines, []).join('\n'))?.instructions;
+
+  it('keep their quotes and tables, and lose conflict markers of any length', () => {
+    const lines = ['> Ask first.', '>', '| a | b |', 'Title', '==='];
+    assert.deepEqual(readInstructions(lines), lines);
+    for (const size of [4, 7, 12]) {
+      const [start, base, middle, end] = ['<', '|', '=', '>'].map((sign) => sign.repeat(size));
+      const conflict = [`${start} ours`, `${base} base`, `${middle}`, `${end} theirs`];
+      assert.deepEqual(readInstructions([...lines, ...conflict]), lines);
+    }
+  });
+});
