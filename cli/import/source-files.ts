@@ -7,9 +7,10 @@ import type { AskGit } from '../../core/base/ask-git';
 import { HubError } from '../../core/base/errors';
 import { groupBy } from '../../core/base/group-by';
 import { readContextFile } from '../../core/client/project/context-file';
+import { listMainFiles } from '../../core/client/project/entry-files';
 import type { ImportHistory } from '../../core/client/project/import-history';
 import { listNewAdrs } from '../../core/client/project/new-records';
-import type { ProjectPaths } from '../../core/client/project/project-directory';
+import { isMainFile, type ProjectPaths } from '../../core/client/project/project-directory';
 import { listFilesRecursively, listSearchedFiles, searchFolder } from '../../core/client/project/searched-files';
 import { readOnDemand, readRecordBytes } from '../../core/client/records/record-bytes';
 import { followTextLinks } from '../../core/client/rules/instruction-source';
@@ -160,9 +161,9 @@ async function findRecordFiles(
 
 /** Finds importable files in the project's well-known locations. */
 async function findDefaultFiles(paths: ProjectPaths, askGit?: AskGit): Promise<readonly FoundFile[]> {
-  const { root, files } = paths;
+  const { root } = paths;
   const allFiles = await listSearchedFiles(root, askGit);
-  const contextFiles = Object.values(files);
+  const contextFiles = ENTRY_TYPES.flatMap((type) => listMainFiles(paths, type));
   const foundFiles: FoundFile[] = contextFiles.map((file) => ({ file, isNamed: false }));
 
   const records: string[] = [];
@@ -197,14 +198,14 @@ async function findDefaultFiles(paths: ProjectPaths, askGit?: AskGit): Promise<r
 const HANDWRITTEN_SUFFIX = '-by-hand.md';
 
 /** Returns the path that a handwritten `.context` file is moved to. */
-const getHandwrittenPath = (file: string): string => file.replace(/\.md$/, HANDWRITTEN_SUFFIX);
+const getHandwrittenPath = (file: string): string => file.replace(/\.md$/i, HANDWRITTEN_SUFFIX);
 
 /** Returns the original path of a moved handwritten file, for looking up its Git history. */
 export const getCommittedPath = (source: string): string => source.replace(HANDWRITTEN_SUFFIX, '.md');
 
 /** Whether a `.context` file was handwritten in a format that ctx can't parse. */
-async function isHandwritten(paths: ProjectPaths, type: EntryType): Promise<boolean> {
-  const contextFile = await readContextFile(paths.files[type], type);
+async function isHandwritten(file: string, type: EntryType): Promise<boolean> {
+  const contextFile = await readContextFile(file, type);
   if (contextFile === undefined || contextFile.document.entries.length > 0) return false;
   return findHiddenTextProblems(contextFile.document, contextFile.text, contextFile.outline).some(
     ({ code }) => code === 'not-read',
@@ -248,8 +249,8 @@ export async function findSourceFiles(
 
   const filesByPath = new Map<string, SourceFile>();
   for (const { file, link, isNamed, isIgnored = false, skipReason } of allFiles) {
-    const type = ENTRY_TYPES.find((entryType) => paths.files[entryType] === file);
-    const willMove = type !== undefined && (await isHandwritten(paths, type));
+    const type = ENTRY_TYPES.find((entryType) => isMainFile(paths, entryType, file));
+    const willMove = type !== undefined && (await isHandwritten(file, type));
     const isEntryFile = type !== undefined && !willMove;
     const isInCtxFolder = [paths.hubDir, paths.entriesDir].some((folder) => file.startsWith(folder + path.sep));
     const isAlreadyInContext = isEntryFile || isInCtxFolder;

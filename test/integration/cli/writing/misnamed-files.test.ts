@@ -42,6 +42,14 @@ describe('misnamed entry files (needs Git)', () => {
     );
   });
 
+  it('are not imported a second time in another letter case', async () => {
+    const { ada } = await team.setUp();
+    fs.rmSync(ada.file('LEARNINGS.md'), { force: true });
+    fs.writeFileSync(ada.file('Learnings.md'), formatLearning('Walruses need ice'));
+    const { stderr } = await ada.ctx(['import', '.context/Learnings.md', '--yes']);
+    assert.match(stderr, /already in this project's \.context/);
+  });
+
   it('are named by status, share and doctor if they have entries and are not read', async () => {
     const { ada } = await team.setUp();
     fs.writeFileSync(ada.file('learning.md'), formatLearning('Walruses need ice'));
