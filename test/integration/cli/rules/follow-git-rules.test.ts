@@ -79,6 +79,17 @@ describe('following a Git repository (needs Git)', () => {
     assert.doesNotMatch(readProjectFile(shop, 'AGENTS.md'), /Going away/);
   });
 
+  it('pins a rule that ctx may have misread, says so, and still checks the others', async () => {
+    writeRule(source, 'wip', '---\nforbids: WIP\n---\n# Finish your work\n');
+    commit(source);
+    const followed = await follow();
+    assert.ok(summarizeChanges(followed).includes('added platform/wip'));
+    assert.match(followed.warnings.join(), /"wip" may not work as intended.*Did you mean "forbid"/);
+    succeeded(await shop.ctx(['check']));
+    writeProjectFile(shop, 'db/orders.sql', 'created_at TIMESTAMP\n');
+    assert.match((await shop.ctx(['check'])).stdout, /platform\/timestamptz$/m);
+  });
+
   it('warns that an exception stops applying when its rule is renamed', async () => {
     await follow();
     const config = shop.read('rules.yml');

@@ -49,6 +49,23 @@ describe("a mirror's pass", () => {
       assert.deepEqual(mirror.listShown(), first);
     });
 
+    it('reads entry files in any letter case, and names other files with entries', async () => {
+      const rest = formatDecision('Use REST', 'rest');
+      const mirror = new Mirror({
+        '.context/decisions.md': rest,
+        '.context/Tasks.md': '# Tasks\n\n- [ ] Rotate the keys\n',
+        '.context/learning.md': formatDecision('Walruses need ice'),
+      });
+      const { versions, problems } = await mirror.pass();
+      assert.deepEqual(listTitles(versions).sort(), ['Rotate the keys', 'Use REST']);
+      assert.deepEqual(problems, [
+        { file: '.context/learning.md', message: 'It is not read. Move its entries to LEARNINGS.md.' },
+      ]);
+
+      mirror.upstream.git('mv', '.context/decisions.md', DECISIONS);
+      assert.deepEqual((await mirror.pass({ 'README.md': 'Renamed\n' })).versions, []);
+    });
+
     it('publishes no comments, and recognizes what was published or retracted with them', async () => {
       const files = {
         [DECISIONS]: formatDecision('Use REST', 'rest', 'Yes. <!-- walrus -->'),
