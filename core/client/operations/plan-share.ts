@@ -183,7 +183,8 @@ async function planRecordRetirements(loaded: LoadedProject, steps: readonly Step
     if (replacement.version === undefined) continue;
     for (const id of listReplacedIds(replacement.version)) {
       const item = await loaded.findItem(id);
-      if (item?.record === undefined || item.state !== 'edited') continue;
+      // A retirement is rejected if it was queued with a replacement that was then held.
+      if (item?.record === undefined || !['edited', 'rejected'].includes(item.state)) continue;
       const isPlanned = steps.some((step) => step.id === item.id);
       if (isPlanned) continue;
       const { planStatusShare } = await import('./plan-record-status');

@@ -27,6 +27,7 @@ import { buildSuccessor } from './build-version';
 import { formatOverwriteAdvice, readVersions } from './entry-versions';
 import { rejectMergedRecords } from './merged-records';
 import { rejectOrphanedEdits } from './orphaned-edits';
+import { rejectOrphanedRetirements } from './orphaned-retirements';
 import type { Outbox } from './outbox';
 import { selectTouched } from './queued-source';
 import { rebaseVersion, type ReplacedVersion } from './replace-queued';
@@ -226,7 +227,8 @@ export class OutdatedVersions {
 
     const { ChangedSinceQueued } = await import('./changed-since-queued');
     const project = await readProjectName(folder.project, folder.env, () => undefined);
-    const files = new ChangedSinceQueued(folder, project, await readVersions(folder));
+    const index = await readVersions(folder);
+    const files = new ChangedSinceQueued(folder, project, index);
     const changedVersions: PublishedEntry[] = [];
     for (const version of touchedVersions) {
       if (version.queued_from && (await files.isChanged(version, version.queued_from))) changedVersions.push(version);
@@ -238,7 +240,8 @@ export class OutdatedVersions {
     this.trackIds(ids);
     await this.catchUp(ids, undefined).catch(onHubError(() => undefined, 'forbidden'));
     const unsentVersions = changedVersions.filter(({ id, content }) => this.hubVersions.get(id)?.content !== content);
-    return unsentVersions.map((version) => files.reject(version));
+    const retirements = rejectOrphanedRetirements(unsentVersions, await this.outbox.listPending(), index);
+    return [...unsentVersions.map((version) => files.reject(version)), ...retirements];
   }
 
   /** Whether the last check found no conflict in these entries, and the hub has received nothing else since. */

@@ -122,6 +122,12 @@ export const mutants = [
     edits: [['selectTouched', 'if (hash !== source.sha256) touched.push(version);', '']],
   },
   {
+    name: 'sends a queued retirement although its replacement is held',
+    tests: ['test/integration/cli/sharing/changed-since-queued.test.ts'],
+    grep: 'takes the retirement',
+    edits: [['rejectOrphanedRetirements', 'return rejections;', 'return [];']],
+  },
+  {
     name: "shares an entry's comments",
     tests: ['test/integration/cli/sharing/comments.test.ts'],
     edits: [['removeEntryComments', 'if (marked === content) return content;', "if (marked !== '') return content;"]],

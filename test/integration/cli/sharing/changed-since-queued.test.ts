@@ -163,4 +163,33 @@ describe('a version that was queued during an outage (needs Git)', () => {
       assert.match(readLog(), /Ask twice/);
       assert.deepEqual(await listRejected(), []);
     });
+
+  it('takes the retirement of what it replaces with it, until it is shared again', async () => {
+    const { ada, id } = await createTwoClones(hub, 'bank');
+    writeRecord(ada, 'Accepted', 'Ask once.');
+    await output(ada, 'share', '--id', 'ADR-1');
+    const countRetirements = (): number =>
+      logOf(hub).filter(({ origin, content }) => origin === 'bank' && /superseded/i.test(content)).length;
+
+    await hub.stop();
+    const replace = async (reference: string, ...flags: string[]): Promise<{ id: string; file: string }> => {
+      const args = ['add', 'decision', `After ${reference}`, '-m', 'Ask walrus.', '--replaces', reference, ...flags];
+      return JSON.parse((await ada.ctx([...args, '--share', '--json'])).stdout) as { id: string; file: string };
+    };
+    const replacements = [await replace(id, '--no-adr'), await replace('ADR-1')];
+    for (const { file } of replacements) {
+      const fullPath = path.resolve(ada.dir, file);
+      fs.writeFileSync(fullPath, fs.readFileSync(fullPath, 'utf8').replaceAll('walrus', 'twice'));
+    }
+    hub = await startHub({ dataDir: hub.dataDir, args: ['--port', String(hub.port)] });
+
+    await output(ada, 'sync');
+    assert.equal(countRetirements(), 0);
+    assert.match(await output(ada, 'status'), /Its replacement wasn't sent/);
+
+    for (const replacement of replacements) await output(ada, 'share', '--id', replacement.id);
+    await output(ada, 'sync');
+    assert.equal(countRetirements(), 2);
+    assert.deepEqual((await json<{ rejected: unknown[] }>(ada, 'status')).rejected, []);
+  });
 });
