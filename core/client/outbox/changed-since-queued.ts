@@ -6,10 +6,12 @@
 import { HubError, onHubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
 import { shellCommand } from '../../base/shell-quote';
+import { hasMark, listPossibleFields } from '../../documents/records/private-pages';
 import { rememberAnswers } from '../../machine/git/answers';
 import { readCommittedFile } from '../../machine/git/committed-files';
 import { readCurrentBranch } from '../../machine/git/default-branch';
 import { listStashCommits, resolveRevision } from '../../machine/git/revisions';
+import { toLf } from '../../model/context-files/fields';
 import { getSharedContent } from '../../model/context-files/parse';
 import type { PublishedEntry, QueuedSource } from '../../model/entry/entry';
 import { formatDropAdvice, type RejectedResult } from '../../model/sync/outbox-batches';
@@ -42,6 +44,8 @@ export class ChangedSinceQueued {
   });
 
   async isChanged(version: PublishedEntry, source: QueuedSource): Promise<boolean> {
+    if (await this.isMarkedPrivate(version, source)) return true;
+
     const queued = source.wording ?? hashContentWording(version.content);
     const present = this.hasFiles ? await this.readInFiles(version, source) : undefined;
     if (present === queued) return false;
@@ -72,6 +76,13 @@ export class ChangedSinceQueued {
     // Either rejection is forgotten once the hub has a later text of the entry.
     const code = version.supersedes === undefined ? 'invalid' : 'id_conflict';
     return { entry: version, error: new HubError(code, problem, { advice }) };
+  }
+
+  /** An ADR's wording leaves out its status, but `status: confidential` makes it private. */
+  private async isMarkedPrivate({ type }: PublishedEntry, { file, wording }: QueuedSource): Promise<boolean> {
+    if (type !== 'decision' || wording === undefined || !this.hasFiles) return false;
+    const text = (await readSourceFile(this.root, file)) ?? '';
+    return hasMark(listPossibleFields(file, toLf(text)), 'private');
   }
 
   private async isStashed(version: PublishedEntry, source: QueuedSource, queued: string): Promise<boolean> {

@@ -57,6 +57,18 @@ const ROWS: Readonly<Record<string, Row>> = {
     change: (ada) => writeRecord(ada, 'Accepted', 'Ask twice.'),
     isHeld: true,
   },
+  'an ADR whose status now marks it as private': {
+    prepare: (ada) => {
+      writeRecord(ada, 'Accepted', '');
+      fs.writeFileSync(
+        path.join(ada.dir, ADR),
+        '---\nstatus: accepted\n---\n# 1. Vendor\n\n## Decision\n\nAsk walrus.\n',
+      );
+      return ['share', '--id', 'ADR-1'];
+    },
+    change: (ada) => edit(ada, `../${ADR}`, 'accepted', 'confidential'),
+    isHeld: true,
+  },
   'an edit that was edited again, and then retired': {
     change: (ada, id) => {
       remove(ada);
