@@ -65,9 +65,13 @@ interface ShowOptions extends JsonFlag {
 type ListOptions = BrowseOptions & FilterOptions;
 
 /** Warns about entry files that were copied with their ID, or moved to a folder that isn't read. */
-function warnAboutEntryFiles(entries: readonly EntryView[], paths: ProjectPaths, context: IoContext): void {
+async function warnAboutEntryFiles(
+  entries: readonly EntryView[],
+  paths: ProjectPaths,
+  context: IoContext,
+): Promise<void> {
   const duplicateGroups = findDuplicateIds(entries.filter(({ source, kind }) => source === 'local' && kind !== 'rule'));
-  const messages = [...duplicateGroups.map(describeDuplicateId), ...describeUnreadEntryFiles(paths)];
+  const messages = [...duplicateGroups.map(describeDuplicateId), ...(await describeUnreadEntryFiles(paths))];
   const [firstMessage, ...otherMessages] = messages;
   const moreHint = otherMessages.length === 0 ? '' : ` (and ${otherMessages.length} more: run "ctx doctor")`;
   if (firstMessage !== undefined) createNoticePrinter(context.io)(firstMessage + moreHint);
@@ -111,7 +115,7 @@ export async function runList(kind: EntryKind | undefined, options: ListOptions,
   };
   const { entries: matchingEntries, isPartial } = await catalog.list(listQuery, toRuleMode(query));
   if (options.hub === true) await warnIfNeverConnected(paths, context.io);
-  else warnAboutEntryFiles(matchingEntries, paths, context);
+  else await warnAboutEntryFiles(matchingEntries, paths, context);
   if (options.hub !== true) await warnAboutThemes(paths, context.io);
 
   const isCapped = io.stdoutIsTty && options.json !== true && options.all !== true;

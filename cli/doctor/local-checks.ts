@@ -161,7 +161,7 @@ export async function checkContextFiles(paths: ProjectPaths): Promise<CheckResul
   const duplicateGroups = findDuplicateIds(await readLocalEntries(paths, '')).filter(
     (group) => new Set(group.map(({ file }) => file)).size > 1,
   );
-  for (const message of [...duplicateGroups.map(describeDuplicateId), ...describeUnreadEntryFiles(paths)])
+  for (const message of [...duplicateGroups.map(describeDuplicateId), ...(await describeUnreadEntryFiles(paths))])
     problems.push(`\n${sanitizeLine(message)}`);
 
   const entryCountText = pluralize(entryCount, 'entry', 'entries');

@@ -252,7 +252,9 @@ export async function findSourceFiles(
     const type = ENTRY_TYPES.find((entryType) => isMainFile(paths, entryType, file));
     const willMove = type !== undefined && (await isHandwritten(file, type));
     const isEntryFile = type !== undefined && !willMove;
-    const isInCtxFolder = [paths.hubDir, paths.entriesDir].some((folder) => file.startsWith(folder + path.sep));
+    const isInCtxFolder = [paths.hubDir, paths.entriesDir].some((folder) =>
+      file.toLowerCase().startsWith(folder.toLowerCase() + path.sep),
+    );
     const isAlreadyInContext = isEntryFile || isInCtxFolder;
     if (isAlreadyInContext && isNamed) throw new HubError('usage', `${file} is already in this project's .context.`);
 

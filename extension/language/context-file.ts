@@ -33,8 +33,8 @@ export function classifyContextFile(file: string): ContextFileKind | undefined {
 
   const pathInContext = path.slice(index + '/.context/'.length);
   const [topFolder, folder = '', ...rest] = pathInContext.split('/');
-  if (topFolder === 'entries') {
-    const type = isEntryFileName(rest.at(-1) ?? '') ? TYPES_BY_PLURAL.get(folder) : undefined;
+  if (topFolder?.toLowerCase() === 'entries') {
+    const type = isEntryFileName(rest.at(-1) ?? '') ? TYPES_BY_PLURAL.get(folder.toLowerCase()) : undefined;
     return type && { root: path.slice(0, index), type, role: 'own' };
   }
 

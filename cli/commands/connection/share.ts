@@ -130,7 +130,8 @@ export async function runShare(
   const context = { checkout, folder: ensureHubFolder(checkout.paths, io.env), flags, io };
 
   // With --merged, the plan reports these files.
-  if (merged !== true) for (const message of describeUnreadEntryFiles(checkout.paths)) createNoticePrinter(io)(message);
+  if (merged !== true)
+    for (const message of await describeUnreadEntryFiles(checkout.paths)) createNoticePrinter(io)(message);
 
   const modes = [type, id, sourceFile, changed, rules, merged, flags.type];
   if (modes.every((mode) => mode === undefined)) return shareQueued(context);

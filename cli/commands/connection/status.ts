@@ -104,7 +104,7 @@ async function collectStatus(
   const { env, signal, askGit = askAfresh } = io;
   const paths = await requireHubProject(io.cwd, env);
   const connection = await requireConnection(paths, env);
-  for (const message of describeUnreadEntryFiles(paths)) createNoticePrinter(io)(message);
+  for (const message of await describeUnreadEntryFiles(paths)) createNoticePrinter(io)(message);
   const nameWarning = explainWorktreeName(paths, connection.project);
   if (nameWarning !== undefined) createNoticePrinter(io)(`${nameWarning.problem} ${nameWarning.advice}`);
 

@@ -21,7 +21,7 @@ import { parseContext } from '../../model/context-files/parse';
 import { ENTRY_TYPES, type EntryType } from '../../model/entry/entry';
 import { renderField } from '../../model/fields/labels';
 import { getTextForms, type TextForms } from '../../stored-forms/shares/legacy-text';
-import { listMainFiles } from '../project/entry-files';
+import { listEntryFolders, listMainFiles } from '../project/entry-files';
 import { getLocalId } from '../project/local-entries';
 import { type ProjectPaths, isEntryFileName } from '../project/project-directory';
 import type { HubFolder } from '../state/hub-folder';
@@ -59,9 +59,13 @@ const listMainPaths = (paths: ProjectPaths, type: EntryType): readonly string[] 
   ...new Set([...listMainFiles(paths, type), paths.files[type]]),
 ];
 
+const listFolderPaths = (paths: ProjectPaths, type: EntryType): readonly string[] => [
+  ...new Set([...listEntryFolders(paths, type), paths.entryFolders[type]]),
+];
+
 const getEntryPaths = (paths: ProjectPaths, type: EntryType): readonly string[] => [
   ...listMainPaths(paths, type),
-  paths.entryFolders[type],
+  ...listFolderPaths(paths, type),
 ];
 
 interface VersionListing {
@@ -86,10 +90,12 @@ async function listRecentVersions(root: string, fileOrFolder: string, refs: read
   return versions.filter((version) => recentVersions.has(version));
 }
 
-const listFolderVersions = async (paths: ProjectPaths, type: EntryType, refs: readonly string[]) =>
-  (await listRecentVersions(paths.root, paths.entryFolders[type], refs, MAX_COMMITS)).filter(({ file }) =>
-    isEntryFileName(path.basename(file)),
+async function listFolderVersions(paths: ProjectPaths, type: EntryType, refs: readonly string[]) {
+  const listings = await Promise.all(
+    listFolderPaths(paths, type).map((folder) => listRecentVersions(paths.root, folder, refs, MAX_COMMITS)),
   );
+  return listings.flat().filter(({ file }) => isEntryFileName(path.basename(file)));
+}
 
 const toBatchInput = (versions: readonly { readonly blob: string; readonly commit: string }[]): string =>
   versions.map(({ blob, commit }) => `${blob} ${commit}\n`).join('');

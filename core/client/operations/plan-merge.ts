@@ -204,7 +204,7 @@ export async function planMergeShare(loaded: LoadedProject, { imports }: Change<
     },
     leftOutItems,
     notices: [
-      ...describeUnreadEntryFiles(folder.project),
+      ...(await describeUnreadEntryFiles(folder.project)),
       ...describeHiddenEntries({ overshared }),
       ...sectionNotices,
       ...(rulePlan?.notices ?? []),

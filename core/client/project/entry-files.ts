@@ -7,7 +7,7 @@ import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { decodeTextFile } from '../../base/decode';
-import { adviseOnStrayFile, MAX_STRAY_FILE_BYTES } from '../../integrations/import/stray-entries';
+import { findStrayFiles, isKeptFolder } from '../../integrations/import/stray-entries';
 import { getErrno, toFileError, withFileErrors } from '../../machine/files/file-errors';
 import { ctxHome, type Env, PRIVATE_FILE_MODE } from '../../machine/files/platform';
 import { listDirectory } from '../../machine/files/regular-file';
@@ -17,14 +17,9 @@ import { parseRemoteUrl } from '../../machine/git/remote-url';
 import { findRepositoryRoot } from '../../machine/git/repository';
 import type { EntryInput } from '../../model/context-files/model';
 import { ENTRY_TYPES, sanitizeName, type EntryType } from '../../model/entry/entry';
+import { RULES_DIR } from '../../rules/formats/model';
 import { rejectLinkedFolder } from './hub-directory';
-import {
-  isEntryFileName,
-  isMainFileName,
-  isTextFileName,
-  mayBeStrayFile,
-  type ProjectPaths,
-} from './project-directory';
+import { CONTEXT_DIR, isEntryFileName, isTextFileName, mayBeStrayFile, type ProjectPaths } from './project-directory';
 
 const README = `# Entries
 
@@ -62,15 +57,24 @@ export const hasMainFiles = (paths: ProjectPaths): boolean =>
   ENTRY_TYPES.some((type) => fs.existsSync(findMainFile(paths, type)));
 
 /**
- * Lists a type's main files as they are spelled on disk, or else the one that would be created. On Linux, there can be
+ * Lists a file or folder as it is spelled on disk, or else the one that would be created. On Linux, there can be
  * several. The usual spelling comes first.
  */
-export function listMainFiles({ contextDir, files }: ProjectPaths, type: EntryType): readonly string[] {
-  const names = listDirectory(contextDir).filter((name) => isMainFileName(name, type));
-  if (names.length === 0) return [files[type]];
-  const mainFiles = names.toSorted().map((name) => path.join(contextDir, name));
-  return mainFiles.includes(files[type]) ? [...new Set([files[type], ...mainFiles])] : mainFiles;
+function listSpellings(usualPath: string): readonly string[] {
+  const { dir, base } = path.parse(usualPath);
+  const names = listDirectory(dir).filter((name) => name.toLowerCase() === base.toLowerCase());
+  if (names.length === 0) return [usualPath];
+  const spellings = names.toSorted().map((name) => path.join(dir, name));
+  return spellings.includes(usualPath) ? [...new Set([usualPath, ...spellings])] : spellings;
 }
+
+export const listMainFiles = ({ files }: ProjectPaths, type: EntryType): readonly string[] =>
+  listSpellings(files[type]);
+
+export const listEntriesDirs = ({ entriesDir }: ProjectPaths): readonly string[] => listSpellings(entriesDir);
+
+export const listEntryFolders = (paths: ProjectPaths, type: EntryType): readonly string[] =>
+  listEntriesDirs(paths).flatMap((dir) => listSpellings(path.join(dir, path.basename(paths.entryFolders[type]))));
 
 /** Returns the main file that gets a type's new entries. */
 export const findMainFile = (paths: ProjectPaths, type: EntryType): string =>
@@ -142,45 +146,71 @@ function listFiles(folder: string, isListed: (name: string) => boolean): string[
  * @throws HubError if the folder is a symbolic link or can't be read
  */
 export function listEntryFiles(paths: ProjectPaths, type: EntryType): readonly string[] {
-  const folder = paths.entryFolders[type];
-  withFileErrors('read', folder, () => [paths.entriesDir, folder].forEach(rejectLinkedFolder));
-  return listFiles(folder, isEntryFileName).sort();
+  const listFolderFiles = (folder: string): readonly string[] => {
+    withFileErrors('read', folder, () => [path.dirname(folder), folder].forEach(rejectLinkedFolder));
+    return listFiles(folder, isEntryFileName);
+  };
+  return listEntryFolders(paths, type).flatMap(listFolderFiles).sort();
 }
 
-/** Resolves the spelling of a path, because the file system may ignore case. */
-const toRealPath = (file: string): string => (fs.existsSync(file) ? fs.realpathSync.native(file) : file);
+/** Other tools keep their files in `.context` too, so one that can't be read must not stop the command. */
+function tryReading<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+}
+
+/** @param folder a path in the project, such as `.context/notes`. Links aren't followed. */
+function listStrayCandidates(root: string, folder: string): readonly string[] {
+  const dirents = tryReading(() => readFolder(path.join(root, folder))) ?? [];
+  // If the file system ignores case, `Rules` is the rule folder.
+  const isRuleFolder = (file: string): boolean =>
+    file.toLowerCase() === RULES_DIR &&
+    dirents.every(({ name }) => `${folder}/${name}` !== RULES_DIR) &&
+    fs.existsSync(path.join(root, RULES_DIR));
+
+  return dirents.flatMap((dirent) => {
+    const file = `${folder}/${dirent.name}`;
+    if (dirent.isDirectory()) return isKeptFolder(file) || isRuleFolder(file) ? [] : listStrayCandidates(root, file);
+    return dirent.isFile() && mayBeStrayFile(file) ? [file] : [];
+  });
+}
+
+function readTexts(root: string, files: readonly string[], maxBytes: number): ReadonlyMap<string, string> {
+  const texts = new Map<string, string>();
+  for (const file of files) {
+    const fullPath = path.join(root, file);
+    const stats = tryReading(() => fs.statSync(fullPath));
+    if (stats?.isFile() !== true || stats.size > maxBytes) continue;
+    texts.set(file, tryReading(() => decodeTextFile(fs.readFileSync(fullPath))) ?? '');
+  }
+  return texts;
+}
 
 /** Warns about a file such as `learning.md`. */
-function describeStrayFiles({ contextDir }: ProjectPaths): string[] {
-  const messages: string[] = [];
-  for (const dirent of readFolder(contextDir)) {
-    if (!dirent.isFile() || !mayBeStrayFile(dirent.name)) continue;
-    const file = path.join(contextDir, dirent.name);
-    const advice = adviseOnStrayFile(dirent.name, readStrayText(file));
-    if (advice !== undefined) messages.push(`${file} ${advice}`);
-  }
-  return messages;
+async function describeStrayFiles({ root }: ProjectPaths): Promise<readonly string[]> {
+  const candidates = listStrayCandidates(root, CONTEXT_DIR);
+  const strayFiles = await findStrayFiles(candidates, (files, maxBytes) =>
+    Promise.resolve(readTexts(root, files, maxBytes)),
+  );
+  return strayFiles.map(({ file, advice }) => `${path.join(root, file)} ${advice}`);
 }
 
-function readStrayText(file: string): string {
-  try {
-    return fs.statSync(file).size > MAX_STRAY_FILE_BYTES ? '' : (decodeTextFile(fs.readFileSync(file)) ?? '');
-  } catch {
-    return ''; // The file may be another tool's, and must not stop the command.
-  }
-}
-
-/** Returns a warning for each file in `.context` that looks like an entry file but isn't read. */
-export function describeUnreadEntryFiles(paths: ProjectPaths): readonly string[] {
-  withFileErrors('read', paths.entriesDir, () => rejectLinkedFolder(paths.entriesDir));
-  const entryFolderPrefixes = ENTRY_TYPES.map((type) => toRealPath(paths.entryFolders[type]) + path.sep);
+/** Returns a warning for each file in `.context` that looks like an entry file or a rule, but isn't read. */
+export async function describeUnreadEntryFiles(paths: ProjectPaths): Promise<readonly string[]> {
+  const entriesDirs = listEntriesDirs(paths);
+  for (const dir of entriesDirs) withFileErrors('read', dir, () => rejectLinkedFolder(dir));
+  const entryFolders = ENTRY_TYPES.flatMap((type) => listEntryFolders(paths, type));
   const isEntryFile = (file: string): boolean =>
-    isEntryFileName(path.basename(file)) && entryFolderPrefixes.some((folder) => file.startsWith(folder));
+    isEntryFileName(path.basename(file)) && entryFolders.some((folder) => file.startsWith(folder + path.sep));
   const folderList = ENTRY_TYPES.map((type) => path.basename(paths.entryFolders[type])).join(', ');
-  const messages = listFiles(toRealPath(paths.entriesDir), isTextFileName)
+  const messages = entriesDirs
+    .flatMap((dir) => listFiles(dir, isTextFileName))
     .filter((file) => !isEntryFile(file))
     .map((file) => `${file} is not read. An entry file must end in .md and be in one of these folders: ${folderList}.`);
-  return [...describeStrayFiles(paths), ...messages];
+  return [...(await describeStrayFiles(paths)), ...messages];
 }
 
 /** Keeps paths well below the Windows limit of 260 characters. */

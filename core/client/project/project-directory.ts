@@ -51,9 +51,14 @@ export const isMainFile = ({ contextDir }: ProjectPaths, type: EntryType, file: 
 export const isTextFileName = (name: string): boolean =>
   isEntryFileName(name) || /^[^.].*\.(markdown|mdx|txt)$/i.test(name);
 
-/** Whether a file directly in `.context` could have entries that ctx doesn't read. */
-export const mayBeStrayFile = (name: string): boolean =>
-  isTextFileName(name) && !ENTRY_TYPES.some((type) => isMainFileName(name, type));
+/**
+ * Whether a file could have entries that ctx doesn't read.
+ * @param file such as `.context/notes/a.md`
+ */
+export function mayBeStrayFile(file: string): boolean {
+  const { dir, base } = path.posix.parse(file);
+  return isTextFileName(base) && !(dir === CONTEXT_DIR && ENTRY_TYPES.some((type) => isMainFileName(base, type)));
+}
 
 const endsSearch = (dir: string, home: string): boolean => dir === path.resolve(home) || isRepositoryRoot(dir);
 

@@ -9,6 +9,7 @@ import { getEntryTime } from '../../model/entry/entry-time';
 import { readLabelKey } from '../../model/fields/labels';
 import { getField } from '../../model/fields/parse';
 import type { EntryView } from '../../reading/view/entry-view';
+import { listEntriesDirs } from '../project/entry-files';
 import { isMainFile, type ProjectPaths } from '../project/project-directory';
 
 /**
@@ -48,8 +49,10 @@ export async function readReviewDates(
     blameByFile.set(file, await ignoreGitError(readCommittedLines(file)));
 
   // Blaming each entry's own file would start one process per entry, so use the file's first and last commit instead.
-  const folder = toRelativePath(paths.root, paths.entriesDir);
-  const versions = undatedEntries.every(isInMainFile) ? [] : await ignoreGitError(listFileVersions(paths.root, folder));
+  const folders = undatedEntries.every(isInMainFile) ? [] : listEntriesDirs(paths);
+  const listVersions = (folder: string) =>
+    ignoreGitError(listFileVersions(paths.root, toRelativePath(paths.root, folder)));
+  const versions = (await Promise.all(folders.map(listVersions))).flat();
   const versionsByFile = groupBy(versions, ({ file }) => file);
 
   const getCommits = (entry: EntryView, isConfirmed: boolean) => {

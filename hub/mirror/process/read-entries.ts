@@ -19,8 +19,8 @@ import {
   isEntryFileName,
 } from '../../../core/client/project/project-directory';
 import { isInThemeFolder } from '../../../core/documents/records/formats/source-locations';
-import { isInFolder } from '../../../core/documents/records/paths';
-import { adviseOnStrayFile, MAX_STRAY_FILE_BYTES } from '../../../core/integrations/import/stray-entries';
+import { isInFolder, listParents } from '../../../core/documents/records/paths';
+import { findStrayFiles, isKeptFolder, type TextReader } from '../../../core/integrations/import/stray-entries';
 import { parseText } from '../../../core/model/context-files/add-inputs';
 import { findHiddenTextProblems } from '../../../core/model/context-files/diagnose';
 import { isDerivedId } from '../../../core/model/context-files/model';
@@ -44,6 +44,9 @@ const MISPLACED_MESSAGE = "It isn't read. An entry file must end in .md, and be 
 
 /** Matches a text file other than a README. */
 const DOCUMENT_FILE = /(?<!\/readme)\.(?:md|markdown|mdx|txt)$/i;
+
+const isInEntriesDir = (file: string): boolean =>
+  isInFolder(file, CONTEXT_DIR) && isInFolder(file.toLowerCase(), ENTRIES_DIR);
 
 export const getMainFile = (type: EntryType): string => `${CONTEXT_DIR}/${getTypeInfo(type).file}`;
 export const getEntryFolder = (type: EntryType): string => `${ENTRIES_DIR}/${getTypeInfo(type).plural.toLowerCase()}`;
@@ -117,14 +120,15 @@ async function createMoveFinder(files: TipFiles, unreadFiles: readonly string[])
   };
 }
 
-async function listStrayFiles(files: TipFiles, topFiles: readonly string[]): Promise<FileProblem[]> {
-  const candidates = topFiles.filter((file) => mayBeStrayFile(path.posix.basename(file)));
-  const problems: FileProblem[] = [];
-  for (const [file, read] of await files.read(candidates, MAX_STRAY_FILE_BYTES)) {
-    const advice = adviseOnStrayFile(path.posix.basename(file), tryRead(read)?.toString() ?? '');
-    if (advice !== undefined) problems.push({ file, message: `It ${advice}` });
-  }
-  return problems;
+async function listStrayFiles(files: TipFiles): Promise<FileProblem[]> {
+  const isInKeptFolder = (file: string): boolean =>
+    listParents(file).some((folder) => folder.startsWith(`${CONTEXT_DIR}/`) && isKeptFolder(folder));
+  const candidates = files.paths.filter(
+    (file) => isInFolder(file, CONTEXT_DIR) && mayBeStrayFile(file) && !isInKeptFolder(file),
+  );
+  const readTexts: TextReader = async (paths, maxBytes) =>
+    new Map([...(await files.read(paths, maxBytes))].map(([file, read]) => [file, tryRead(read)?.toString() ?? '']));
+  return (await findStrayFiles(candidates, readTexts)).map(({ file, advice }) => ({ file, message: `It ${advice}` }));
 }
 
 function findCopyPaths(items: readonly TipItem[], history: ImportHistory): ReadonlyMap<string, string> {
@@ -151,16 +155,19 @@ export async function readTipEntries(files: TipFiles, project: string): Promise<
   };
 
   // Read each type's main file, and the files in its folder. Hidden files are ignored.
-  const unreadFiles = new Set(files.paths.filter((file) => isInFolder(file, ENTRIES_DIR) && !file.includes('/.')));
+  const unreadFiles = new Set(files.paths.filter((file) => isInEntriesDir(file) && !file.includes('/.')));
   const topFiles = files.paths.filter((file) => path.posix.dirname(file) === CONTEXT_DIR);
   const allItems: TipItem[] = [];
   for (const type of ENTRY_TYPES) {
     const folder = getEntryFolder(type);
-    const link = files.findLink(folder);
+    const isLinkOnPath = (file: string): boolean => files.isLink(file) && isInFolder(folder, file.toLowerCase());
+    const link = files.findLink(folder) ?? [...unreadFiles].find(isLinkOnPath);
     if (link !== undefined) reportDoubt(type, { file: link, message: LINK_MESSAGE });
 
     const entryFiles = [...unreadFiles].filter(
-      (file) => file.startsWith(`${folder}/`) && (isEntryFileName(path.posix.basename(file)) || files.isLink(file)),
+      (file) =>
+        file.toLowerCase().startsWith(`${folder}/`) &&
+        (isEntryFileName(path.posix.basename(file)) || files.isLink(file)),
     );
     const mainFiles = new Set([
       getMainFile(type),
@@ -190,7 +197,7 @@ export async function readTipEntries(files: TipFiles, project: string): Promise<
   // Report the documents that are left. An entry that seems deleted may have been moved to one of them.
   const misplacedFiles = [...unreadFiles].filter((file) => DOCUMENT_FILE.test(file));
   for (const file of misplacedFiles) problems.push({ file, message: MISPLACED_MESSAGE });
-  problems.push(...(await listStrayFiles(files, topFiles)));
+  problems.push(...(await listStrayFiles(files)));
   const findMove = await createMoveFinder(files, [...misplacedFiles, ...files.paths.filter(isInThemeFolder)]);
 
   // Of identical copies of an entry, the first is used. Different texts with one ID are all left out.

@@ -54,7 +54,10 @@ export async function readFormerIds(
   const formerIds = new FormerNames(entries.map(({ id }) => id));
   const types = ENTRY_TYPES.filter((candidate) => entries.some((entry) => entry.type === candidate));
   for (const type of types) {
-    const pathspecs = [`:(literal,icase)${prefix}${getMainFile(type)}`, `:(literal)${prefix}${getEntryFolder(type)}`];
+    const pathspecs = [
+      `:(literal,icase)${prefix}${getMainFile(type)}`,
+      `:(literal,icase)${prefix}${getEntryFolder(type)}`,
+    ];
     let hunk: string[] | undefined;
     const endHunk = (): void => {
       const isReplacement = hunk?.[0]?.startsWith('-') === true && hunk.at(-1)?.startsWith('+') === true;

@@ -347,6 +347,18 @@ describe("a mirror's pass", () => {
       });
     }
 
+    it('reads entry folders in any letter case, and reports entries elsewhere in .context', async () => {
+      const { versions, problems } = await new Mirror({
+        '.context/Entries/Decisions/a.md': rest,
+        '.context/notes/DECISIONS.md': formatDecision('Use UTC', 'utc'),
+        '.context/archive/decisions.md': formatDecision('Use SOAP', 'soap'),
+      }).pass();
+      assert.deepEqual(
+        [listTitles(versions), problems.map(({ file }) => file)],
+        [['Use REST'], ['.context/notes/DECISIONS.md']],
+      );
+    });
+
     it("reports a file whose name isn't recognized because of a control character", async function () {
       if (process.platform === 'win32') return;
       const files = ['.context/entries/decisions/a.md\r', 'docs/adr/0002-queue.md\r', 'docs/adr/0003-utc.m\u001bd'];
