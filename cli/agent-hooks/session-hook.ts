@@ -63,7 +63,7 @@ async function describeSession(context: HookContext, isCompacted: boolean): Prom
   const isRepeat = isCompacted || (elapsedMs >= 0 && elapsedMs < CONCURRENT_WINDOW_MS);
   const startCursor = (isRepeat ? lastSession?.from : lastSession?.to) ?? undefined;
 
-  const readerPaths = await syncBeforeRead(paths, io, SYNC_TIMEOUT_MS);
+  const readerPaths = await syncBeforeRead(paths, io, { timeoutMs: SYNC_TIMEOUT_MS });
   const catalog = await openHookCatalog(context, readerPaths);
   const { entries: newEntries, head: endCursor } = await catalog.listNews(startCursor, NEWS_TYPES, MAX_NEWS_CANDIDATES);
   if (endCursor !== undefined && !isCompacted) {

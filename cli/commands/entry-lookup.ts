@@ -24,6 +24,11 @@ import type { ResolvedGuide } from './show-guide';
 
 type IoContext = Pick<CommandContext, 'io'>;
 
+interface LookupContext extends IoContext {
+  /** See {@link syncBeforeRead}. */
+  readonly willWrite?: boolean | undefined;
+}
+
 interface ResolvedEntry extends FoundEntry, Pick<PagePlace, 'heading'> {
   readonly catalog: Catalog;
 }
@@ -77,9 +82,10 @@ async function rejectUnknownId(catalog: Catalog, reference: string, { io }: IoCo
  * `rule:no-console`. Syncs first, and works outside a project.
  * @throws HubError `usage` if several entries match, `bad_data` if none does
  */
-export async function resolveEntry(reference: string, { io }: IoContext): Promise<ResolvedEntry> {
+export async function resolveEntry(reference: string, { io, willWrite }: LookupContext): Promise<ResolvedEntry> {
   const paths = await requireReadableProject(io.cwd, io.env, createNoticePrinter(io));
-  const catalog = await openCatalog(paths, io, { reader: await syncBeforeRead(paths, io), needsLineNumbers: true });
+  const reader = await syncBeforeRead(paths, io, { willWrite });
+  const catalog = await openCatalog(paths, io, { reader, needsLineNumbers: true });
   const [found] = await catalog.get([reference]);
   return found === undefined ? rejectUnknownId(catalog, reference, { io }) : { ...found, catalog };
 }
@@ -141,10 +147,11 @@ export async function resolveEntryOrGuide(
 }
 
 /** Like {@link resolveEntry}, but also accepts a link, which asks for the newest version on any joined hub. */
-export async function resolveEntryOrLink(reference: string, { io }: IoContext): Promise<ResolvedEntry> {
+export async function resolveEntryOrLink(reference: string, { io, willWrite }: LookupContext): Promise<ResolvedEntry> {
   const link = parseEntryLink(reference);
-  if (link === undefined) return resolveEntry(reference, { io });
-  const resolved = await resolveEntry(String(link.sequence), await enterLinkedProject(link, { io }));
+  if (link === undefined) return resolveEntry(reference, { io, willWrite });
+  const linkedContext = await enterLinkedProject(link, { io });
+  const resolved = await resolveEntry(String(link.sequence), { ...linkedContext, willWrite });
   const { id, first_id: firstId } = resolved.version ?? resolved.entry;
   if (link.id !== undefined && link.id !== id && link.id !== firstId)
     throw new HubError('bad_data', describeRenumberedLink(link.sequence), { advice: `Try: ctx show ${link.id}` });

@@ -172,7 +172,7 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
   // Loading creates the read mark if there is none, as after an upgrade. That must happen before the sync, so that
   // everything it brings is unread.
   await loadReadMark(readerPaths, env);
-  await syncBeforeRead(paths, io, SYNC_TIMEOUT_MS);
+  await syncBeforeRead(paths, io, { timeoutMs: SYNC_TIMEOUT_MS });
 
   const isText = options.json !== true && options.markdown !== true;
   const isForPerson = io.stdoutIsTty && isText;

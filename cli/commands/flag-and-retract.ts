@@ -161,7 +161,7 @@ async function runFlag(
   const flagChange = kind === 'none' ? 'unflagged' : kind;
   if (flagChange !== 'unflagged' && !isFlagKind(flagChange)) throw createFlagKindError(idArgument, kindArgument);
   const checkout = await openCurrentCheckout({ io }, true).catch(onHubError(explainNeedForProject, 'config'));
-  const lookup = await lookUpQuietly(io, (quietIo) => resolveEntry(idArgument, { io: quietIo }));
+  const lookup = await lookUpQuietly(io, (quietIo) => resolveEntry(idArgument, { io: quietIo, willWrite: true }));
   const { entry } = lookup.result;
   const { id, type, origin = checkout.project } = entry;
   // The hub may have a followed rule that this project doesn't subscribe to, so only the hub can tell.

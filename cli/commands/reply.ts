@@ -13,7 +13,7 @@ import { resolveEntryOrLink } from './entry-lookup';
 import { reportMentions } from './share-report';
 
 async function runReply(reference: string, text: string, flags: JsonFlag, io: ProgramIo): Promise<void> {
-  const lookup = await lookUpQuietly(io, (quietIo) => resolveEntryOrLink(reference, { io: quietIo }));
+  const lookup = await lookUpQuietly(io, (quietIo) => resolveEntryOrLink(reference, { io: quietIo, willWrite: true }));
   const { entry, catalog } = lookup.result;
   const checkout = await openCommandCheckout(catalog.reader, io);
   const explain = onHubError((cause) => explainUnsentNote(cause, 'Replies', ['ctx', 'reply', reference, text]));

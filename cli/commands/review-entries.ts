@@ -111,7 +111,9 @@ function collectFindings(base: string | undefined, context: CommandContext, word
     const io = { cwd, env, stderr };
     begin('Syncing');
     const paths = (await findReadableProject(cwd, env, createNoticePrinter(io))) ?? requireCurrentProject(context);
-    const readerPaths = await syncBeforeRead(paths, io, base === undefined ? undefined : DIFF_SYNC_TIMEOUT_MS);
+    const readerPaths = await syncBeforeRead(paths, io, {
+      timeoutMs: base === undefined ? undefined : DIFF_SYNC_TIMEOUT_MS,
+    });
     const catalog = await openCatalog(paths, io, { reader: readerPaths, needsLineNumbers: true });
     const found =
       base === undefined ? await reviewEverything(catalog, begin, wording) : await reviewChange(catalog, base, begin);

@@ -17,11 +17,16 @@ function getVerdictLabel(verdict: Verdict, io: ProgramIo): string {
   return verdict.by === undefined ? 'Retired' : capitalize(chooseWording(io).replacementVerb);
 }
 
+function describeFlag(clearsFlag: StepResult['clearsFlag']): string {
+  if (clearsFlag === undefined) return '';
+  return clearsFlag === 'merge' ? ' The flag stays until the change is merged.' : ' The flag is cleared.';
+}
+
 function formatStep(label: string, step: StepResult, io: ProgramIo): string {
   const { title, location, outcome, clearsFlag } = step;
   const place =
     location === undefined ? '' : ` (${sanitizeLine(`${path.relative(io.cwd, location.file)}:${location.line}`)})`;
-  const remarks = [describeOutcome(outcome), clearsFlag === undefined ? '' : ' The flag is cleared.'];
+  const remarks = [describeOutcome(outcome), describeFlag(clearsFlag)];
   return `${label}: ${sanitizeLine(title)}${place}.${remarks.join('')}\n`;
 }
 

@@ -12,6 +12,7 @@ import {
   type MergedDraft,
   type SharedOutcome,
   type ShareOutcome,
+  WITHHELD_NOTES,
 } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
 import { formatDraftNote } from '../../core/model/entry/stage-notes';
@@ -84,6 +85,7 @@ function formatName(outcome: SharedOutcome): string {
 
 /** Returns the end of the sentence about a shared entry, which says who gets it. */
 function describeReach(outcome: SharedOutcome, isOnlyOutcome: boolean): string {
+  if (outcome.withheld !== undefined) return `, ${WITHHELD_NOTES[outcome.withheld]}.`;
   if (outcome.draft !== undefined) return `, ${formatDraftNote(outcome.draft)}.`;
   if (!isOnlyOutcome) return '';
   if (outcome.isPrivate === true) return ': only projects on this machine can see it, because the hub is private.';

@@ -37,6 +37,12 @@ const BACKOFF_MS = 30_000;
 
 type Io = Pick<ProgramIo, 'env' | 'stderr' | 'askGit'>;
 
+interface SyncOptions {
+  readonly timeoutMs?: number | undefined;
+  /** Set if the command goes on to write to the hub. A hub that is too old is then an error, and not a warning. */
+  readonly willWrite?: boolean | undefined;
+}
+
 /** Describes how old the cached entries are. */
 export function describeCacheAge(receivedAt: string | undefined): string {
   return receivedAt === undefined
@@ -113,7 +119,7 @@ function warnIfWaitIsInvalid(io: Io): void {
 export async function syncBeforeRead(
   localPaths: ProjectPaths,
   io: Io,
-  timeoutMs = getWaitMs(io.env, TIMEOUT_MS),
+  { timeoutMs = getWaitMs(io.env, TIMEOUT_MS), willWrite }: SyncOptions = {},
 ): Promise<ProjectPaths> {
   const paths = await resolveReaderProject(localPaths, io.env);
   // Connection errors are reported later, when the entries are read.
@@ -146,6 +152,7 @@ export async function syncBeforeRead(
     const syncResult = await (lastSync?.record(sync) ?? sync());
     const durationMs = performance.now() - startedAtMs;
     ({ failure } = syncResult);
+    if (willWrite === true && syncResult.error?.subcode === 'hub_too_old') throw syncResult.error;
     if (syncResult.snapshot?.isLeaderless === true) io.stderr(`ctx: warning: ${LEADERLESS_WARNING}\n`);
     if (failure === undefined) return promote();
 

@@ -15,6 +15,7 @@ import {
   type SharedOutcome,
   type ShareOutcome,
   type Step,
+  WITHHELD_NOTES,
 } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
 import { mustOmitTitle } from '../../core/model/entry/entry-name';
@@ -253,7 +254,9 @@ function reportSuccess(result: ChangeResult, mentionSummary: string | undefined)
   const shownOutcome = firstDraft ?? sharedOutcomes[0];
   if (shownOutcome === undefined) return;
   if (sharedOutcomes.length > 1) {
-    const message = `Shared ${sharedOutcomes.length} entries${describeReach(shownOutcome)}`;
+    const withheldCount = sharedOutcomes.filter(({ withheld }) => withheld !== undefined).length;
+    const reach = withheldCount > 0 ? `, but the hub keeps ${withheldCount} from readers` : describeReach(shownOutcome);
+    const message = `Shared ${sharedOutcomes.length} entries${reach}`;
     showSuccess(addMentionSummary(message, mentionSummary));
     return;
   }
@@ -265,8 +268,9 @@ export function describeShared(outcome: SharedOutcome, title: string): string {
   return `Shared as ${getSharedName(outcome)}: ${title}${describeReach(outcome)}`;
 }
 
-/** Says how a share was limited: as a draft, or to this machine. Returns an empty string if it reached everyone. */
-function describeReach({ draft, isPrivate }: SharedOutcome): string {
+/** Says how a share was limited, such as to this machine. Returns an empty string if it reached everyone. */
+function describeReach({ draft, isPrivate, withheld }: SharedOutcome): string {
+  if (withheld !== undefined) return `, ${WITHHELD_NOTES[withheld]}`;
   if (draft !== undefined) return `, ${formatDraftNote(draft)}`;
   return isPrivate === true ? ' (only on this machine)' : '';
 }

@@ -322,18 +322,24 @@ export class PeopleAdmin {
     if (request.keep_tokens !== true) await this.endTokens(tokens, targets, caller);
     await Promise.all(targets.map((other) => this.removeTarget(other, caller)));
 
-    // An agent whose token has ended can't connect anymore.
-    const hasEnded = ({ name, machine }: RemovalTarget): boolean => {
-      const remaining = engine.clients.person(name)?.machines ?? [];
-      const isLeft = remaining.some((other) => machine === undefined || other.name === machine);
-      return !isLeft && tokens.agents.some((agent) => agent.name === name);
-    };
     return {
       kind: 'removed',
       removed: targets.map(formatTarget),
-      invited: request.invited === true ? [] : invitees.filter((invitee) => !hasEnded(invitee)).map(formatTarget),
+      invited: request.invited === true ? [] : invitees.filter((invitee) => this.canConnect(invitee)).map(formatTarget),
       tokens: [...tokens.agents.map(formatTarget), ...tokens.repositories.map(({ client }) => client)],
     };
+  }
+
+  /** A user stays listed after their last token has ended or their invitation was canceled, but has no way in. */
+  private canConnect({ name, machine }: RemovalTarget): boolean {
+    const { clients } = this.deps.engine;
+    const person = clients.person(name);
+    if (person === undefined) return false;
+    if (machine !== undefined) return person.machines.some((other) => other.name === machine);
+
+    const activeClients = clients.list().filter((record) => record.person === name && isActive(record));
+    if (person.machines.length > 0 || activeClients.length > 0 || person.identity !== undefined) return true;
+    return this.toPersonInfo(person, []).open_invitations.length > 0;
   }
 
   /** Leaves out the agents among `targets`, which are about to be removed anyway. */

@@ -67,7 +67,7 @@ class BatchPublisher {
       (entry) => this.checkAndStamp(entry),
       this.options.epoch,
     );
-    const results = entryResults.map(toPublishResult);
+    const results = entryResults.map((result) => this.addWithheldMark(toPublishResult(result)));
     this.auditAllowedSecrets(results);
     if (!this.isMirrored) return results;
     return this.addDraftMarks(entries, results);
@@ -91,6 +91,14 @@ class BatchPublisher {
     const stampedEntry = stampEntry(version, this.identity);
     if (!this.storedIds.has(entry.id)) hiddenEntries.checkVersion(stampedEntry);
     return stampedEntry;
+  }
+
+  /** Tells the sender that readers don't get a version. Otherwise, sharing it again would seem to bring it back. */
+  private addWithheldMark(result: PublishResult): PublishResult {
+    const { hiddenEntries } = this.context;
+    const version = { origin: this.identity.project, id: result.id };
+    if ('error' in result || !hiddenEntries.isWithheld(version)) return result;
+    return { ...result, withheld: hiddenEntries.isRedacted(version) ? 'redacted' : 'hidden' };
   }
 
   /** Writes an audit record for each newly stored entry that contains a secret. */

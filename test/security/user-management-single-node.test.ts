@@ -196,6 +196,16 @@ describe('user management on one node', () => {
     assert.deepEqual(await listActive('quin'), ['repository@@quin-shop']);
   });
 
+  it('T09: names only the invitees who can still connect', async () => {
+    const laptop = await joined(hub, 'olga', '--role', 'operator');
+    for (const args of [['olga-bot', '--agent'], ['uma'], ['vic']])
+      succeeded(await laptop.run('.', 'hub', 'invite', ...args));
+    // This invitation isn't hers, so it stays open.
+    await operate(hub, 'invite', 'vic');
+    await operate(hub, 'remove', (await readJoinedHubs(laptop.env))[0]?.client ?? '');
+    assert.deepEqual((await operate<{ invited: string[] }>(hub, 'remove', 'olga')).invited, ['vic']);
+  });
+
   it("T09: finds a repository token's creator in the audit log if its record lacks one", async () => {
     let own = await startHub();
     const { dataDir } = own;

@@ -101,7 +101,12 @@ export async function attemptSync(
   }: Pick<SyncOptions, 'env' | 'log' | 'askGit'> & { readonly signal?: AbortSignal | undefined },
   timeoutMs = SYNC_TIMEOUT_MS,
   isReceiveOnly = false,
-): Promise<{ readonly snapshot?: SyncSnapshot; readonly failure?: string; readonly isTimeout?: boolean }> {
+): Promise<{
+  readonly snapshot?: SyncSnapshot;
+  readonly failure?: string;
+  readonly error?: HubError;
+  readonly isTimeout?: boolean;
+}> {
   signal?.throwIfAborted();
 
   const timeoutController = new AbortController();
@@ -127,9 +132,10 @@ export async function attemptSync(
       isReceiveOnly,
       closeGraceMs: 0,
     });
-  } catch (error) {
+  } catch (cause) {
     signal?.throwIfAborted();
-    return { failure: asHubError(error).message, isTimeout: timeoutController.signal.aborted };
+    const error = asHubError(cause);
+    return { failure: error.message, error, isTimeout: timeoutController.signal.aborted };
   } finally {
     clearTimeout(totalTimer);
     clearTimeout(idleTimer);

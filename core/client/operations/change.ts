@@ -32,6 +32,12 @@ export type SharedOutcome = Extract<ShareOutcome, { kind: 'shared' }>;
 export const getSharedName = ({ label, number, sequence }: SharedOutcome): string =>
   formatEntryName({ label, number: number ?? sequence });
 
+/** Ends the sentence about a shared entry that the hub keeps from readers. */
+export const WITHHELD_NOTES = {
+  hidden: `but it is hidden: nobody can see it until an operator runs "ctx hub unhide"`,
+  redacted: 'but it was retracted: nobody can see it',
+} as const;
+
 /** A new entry as a user or an agent gives it. Each `custom` field of `field-table.ts` has a property here. */
 export interface NewEntry extends Pick<EntryInput, 'title' | 'body' | 'isWholeText' | 'section' | 'priority'> {
   readonly type: EntryType;
@@ -260,9 +266,10 @@ export interface Step extends Pick<ProjectItem, 'id' | 'type' | 'title'> {
   readonly awaitedId?: string | undefined;
   /**
    * Set if a reader has flagged the entry as outdated or wrong, and this change clears the flag. With `version`, the
-   * new version clears it. With `request`, a separate request to the hub does.
+   * new version clears it. With `request`, a separate request to the hub does. With `merge`, the new version is a
+   * draft, which clears it only once it is merged.
    */
-  readonly clearsFlag?: 'version' | 'request' | undefined;
+  readonly clearsFlag?: 'version' | 'request' | 'merge' | undefined;
 }
 
 /** What a change would do. It can be shown to the user, and then applied or dropped. */

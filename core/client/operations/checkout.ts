@@ -635,13 +635,13 @@ export class Checkout {
     return sending.catch(onHubError((error) => ({ steps: refuseSteps(steps, error) })));
   }
 
-  /** Clears the flag that a step answers. The result has `clearsFlag` only if the flag was cleared. */
+  /** Clears the flag that a step answers. The result has `clearsFlag` only if the flag was or will be cleared. */
   private async clearFlag(step: StepResult): Promise<StepResult> {
     const { id, type, clearsFlag, outcome } = step;
     if (clearsFlag === undefined) return step;
     const stillFlagged: StepResult = { ...step, clearsFlag: undefined };
     if (outcome?.kind === 'refused') return stillFlagged;
-    if (clearsFlag === 'version') return outcome?.kind === 'shared' ? step : stillFlagged;
+    if (clearsFlag !== 'request') return outcome?.kind === 'shared' ? step : stillFlagged;
 
     try {
       await this.flag({ origin: this.project, type, id }, 'unflagged');

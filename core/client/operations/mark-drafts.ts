@@ -145,7 +145,7 @@ async function markMirrored<P extends Plan>(loaded: LoadedProject, plan: P): Pro
     return {
       ...step,
       version: withDraft(version, repeated === undefined ? branch : texts.getDraft(repeated)),
-      clearsFlag: clearsFlag === 'version' ? undefined : clearsFlag,
+      clearsFlag: clearsFlag === 'version' ? 'merge' : clearsFlag,
     };
   };
   return { ...plan, steps: plan.steps.map(mark) };
@@ -206,7 +206,10 @@ class DraftMarker {
       texts.getDraft(newest) !== undefined &&
       texts.getContent(newest) === content &&
       texts.dropEndedDrafts(versions).at(-1) === newest;
-    return { ...step, warning, version: isRepeated ? undefined : withDraft(version, branch) };
+    // Readers get a draft in place of the flagged text only if no version is in effect.
+    const keepsFlag = step.clearsFlag === 'version' && texts.dropLastDrafts(versions).length > 0;
+    const clearsFlag = keepsFlag ? 'merge' : step.clearsFlag;
+    return { ...step, warning, clearsFlag, version: isRepeated ? undefined : withDraft(version, branch) };
   }
 
   /** Whether a version takes effect only once the default branch has it. */

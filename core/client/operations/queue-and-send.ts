@@ -49,6 +49,8 @@ export type ShareOutcome =
       readonly draft?: string | undefined;
       /** Set if no other machine can reach the hub. */
       readonly isPrivate?: true;
+      /** Set if the hub keeps the version from readers. */
+      readonly withheld?: SharedResult['withheld'];
     }
   /**
    * The entry is queued in the outbox, and will be sent later by `ctx connection listen`, the editor or `ctx share`.
@@ -252,8 +254,9 @@ async function listOutcomes(
   const outcomes = new Map<string, ShareOutcome>();
   for (const { entry, error } of rejectedResults) outcomes.set(entry.id, toRefused(entry.id, error));
   for (const result of sharedResults) {
-    const { entry, sequence, duplicate } = result;
-    outcomes.set(entry.id, toShared(entry.id, sequence, duplicate, toStoredCopy(result)));
+    const { entry, sequence, duplicate, withheld } = result;
+    const outcome = toShared(entry.id, sequence, duplicate, toStoredCopy(result));
+    outcomes.set(entry.id, withheld === undefined ? outcome : { ...outcome, withheld });
   }
   const lacksOutcome = entries.some(({ id }) => !outcomes.has(id));
   if (lacksOutcome) await addOutcomesFromDisk(outbox, entries, outcomes);
@@ -295,8 +298,8 @@ function toShared(
   sequence: number,
   duplicate: boolean,
   storedCopy: PublishedEntry | undefined,
-): ShareOutcome {
-  const outcome: ShareOutcome = { kind: 'shared', id, sequence, duplicate };
+): Extract<ShareOutcome, { kind: 'shared' }> {
+  const outcome = { kind: 'shared', id, sequence, duplicate } as const;
   const draft = storedCopy?.meta?.draft;
   return draft === undefined ? outcome : { ...outcome, draft };
 }

@@ -176,6 +176,8 @@ const publishResultSchema = () =>
       duplicate: z.boolean(),
       /** Set if the hub stored the entry as a draft although it wasn't sent as one. */
       draft: z.string().optional(),
+      /** Set if the hub has the entry, but keeps it from readers. */
+      withheld: z.enum(['hidden', 'redacted']).optional(),
     }),
   ]);
 export type PublishResult = InferLazy<typeof publishResultSchema>;

@@ -12,6 +12,8 @@ export interface SharedResult {
   readonly duplicate: boolean;
   /** Set if the hub marked the entry as a draft. */
   readonly draft?: string;
+  /** Set if the hub keeps the entry from readers. */
+  readonly withheld?: 'hidden' | 'redacted';
 }
 
 export interface RejectedResult {
@@ -80,8 +82,9 @@ export function classifyResults(batch: readonly PublishedEntry[], results: reado
   for (const entry of batch) {
     const result = resultsById.get(entry.id);
     if (result !== undefined && 'sequence' in result) {
-      const { sequence, duplicate, draft } = result;
-      sharedResults.push({ entry, sequence, duplicate, ...(draft !== undefined && { draft }) });
+      const { sequence, duplicate, draft, withheld } = result;
+      const sharedResult = { entry, sequence, duplicate, ...(draft !== undefined && { draft }) };
+      sharedResults.push(withheld === undefined ? sharedResult : { ...sharedResult, withheld });
       continue;
     }
     const problem = `The hub returned no result for entry ${entry.id}.`;

@@ -37,6 +37,24 @@ export const projectMutants = [
     name: 'files: a main file is read in only one letter case',
     tests: [`${CLI}/writing/misnamed-files.test.ts`],
     grep: 'any letter case',
-    edits: [['listMainFiles', 'names.length === 0', 'true']],
+    edits: [['listSpellings', 'names.length === 0', 'true']],
+  },
+  {
+    name: 'files: stray entries in a subfolder are ignored',
+    tests: [`${CLI}/writing/misnamed-files.test.ts`],
+    grep: 'are named by status',
+    edits: [['listStrayCandidates', 'isKeptFolder(file)', 'true']],
+  },
+  {
+    name: 'reach: a hidden entry is reported as visible',
+    tests: [`${CLI}/sharing/reported-reach.test.ts`],
+    grep: 'hidden or erased',
+    edits: [['BatchPublisher.addWithheldMark', '!hiddenEntries.isWithheld(version)', 'true']],
+  },
+  {
+    name: 'reach: a draft is said to clear a flag',
+    tests: [`${CLI}/sharing/reported-reach.test.ts`],
+    grep: 'a flag stays',
+    edits: [['DraftMarker.mark', "step.clearsFlag === 'version'", 'false']],
   },
 ];

@@ -47,6 +47,22 @@ story('a hub that is too old', () => {
     assert.deepEqual(logOf(hub), []);
   });
 
+  it('is the only reason given for a reply or a flag, whether or not the entry is known', async () => {
+    const { entries } = JSON.parse((await shop.ctx(['list', '--local', '--json'])).stdout) as {
+      entries: { id: string }[];
+    };
+    for (const id of [entries[0]?.id ?? '', '99']) {
+      for (const args of [
+        ['reply', id, 'Hi'],
+        ['flag', id, 'wrong', 'Old'],
+      ]) {
+        const result = await shop.ctx(args);
+        assertRefused(result);
+        assert.equal(result.stderr.match(/^ctx:/gm)?.length, 1, result.stderr);
+      }
+    }
+  });
+
   it("doesn't stop an agent's search", async () => {
     const agent = await startAgent(shop);
     const { text } = await agent.attempt('search_team_knowledge', { query: 'ice' }).finally(() => agent.close());
