@@ -71,9 +71,7 @@ for (const [release, checkCount] of [
       const script = released.path('check.sh');
       const text = fs
         .readFileSync(script, 'utf8')
-        // The script of 0.5.0 expects a copied hub to drop all of its options, but a copy now keeps its protections.
-        .replace(`'0 ["--port"] 1 0'`, `'0 ["--approve-registrations","--port"] 1 0'`)
-        // That of 0.7.0 expects `elsewhere` for another node's mirror. Every node now knows the mirror's real state.
+        // The script of 0.7.0 expects `elsewhere` for another node's mirror. Every node now knows the mirror's real state.
         .replace(`$' same mirror-elsewhere`, () => String.raw`$|\.state$' same mirror-elsewhere`);
       fs.writeFileSync(script, text);
       const { code, stdout, stderr } = await run(['bash', 'check.sh'], {

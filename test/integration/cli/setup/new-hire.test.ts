@@ -17,14 +17,12 @@ import { hasTerminal, startOnTerminal } from '../../../support/terminal';
 
 describe("ctx init --share in the team's clone", () => {
   let hub: HubProcess;
+  let repository: string;
 
   async function newHire() {
     const home = tempDir('ctx-new-hire');
     const cwd = path.join(home, 'shop');
-    fs.mkdirSync(path.join(cwd, '.context'), { recursive: true });
-    fs.writeFileSync(path.join(cwd, '.context/project.yml'), 'name: shop\n');
-    git(cwd, 'init', '-q');
-    commit(cwd, 'Connect');
+    fs.cpSync(repository, cwd, { recursive: true });
     const at = { cwd, env: userEnv(home, { CTX_HUB_PORT: String(await freePort()) }) };
     const hasOwnHub = (): boolean => fs.existsSync(path.join(home, '.ctx/hub-data'));
     return { at, hasOwnHub, ctx: (...args: readonly string[]) => runCommand(args, at) };
@@ -32,6 +30,11 @@ describe("ctx init --share in the team's clone", () => {
 
   before(async () => {
     hub = await startHub();
+    repository = tempDir();
+    fs.mkdirSync(path.join(repository, '.context'));
+    fs.writeFileSync(path.join(repository, '.context/project.yml'), 'name: shop\n');
+    git(repository, 'init', '-q');
+    commit(repository, 'Connect');
   });
   after(async () => {
     await hub.stop();
