@@ -7,6 +7,7 @@ import path from 'node:path';
 import * as z from 'zod';
 import { HubError } from '../../core/base/errors';
 import { tryParseJson } from '../../core/base/try-parse-json';
+import { ignoreErrno, rethrowFileError } from '../../core/machine/files/file-errors';
 import { identifyDirectory, type Protections, savedOptionsSchema } from '../../core/machine/local-hub/saved-start';
 import type { Disk } from './disk';
 import { readWholeFile, replaceWholeFile } from './durable-file';
@@ -19,7 +20,8 @@ const getPath = (dataDir: string): string => path.join(dataDir, 'protections.jso
 /** @throws HubError `bad_data` if the file is corrupt, because a hub must not take that for "no protections" */
 export async function readProtectionsFile(disk: Disk, dataDir: string): Promise<Protections | undefined> {
   const file = getPath(dataDir);
-  const bytes = await readWholeFile(disk, file);
+  // Opening the data directory reports that it isn't one.
+  const bytes = await readWholeFile(disk, file).catch(ignoreErrno('ENOTDIR')).catch(rethrowFileError('read', file));
   if (bytes === undefined) return undefined;
   const saved = fileSchema.safeParse(tryParseJson(bytes.toString())).data;
   if (saved === undefined) {
