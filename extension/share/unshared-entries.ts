@@ -1,6 +1,6 @@
 /** Lists the entries and rules on which a project's files and the hub differ. Does not import `vscode`. */
 
-import { needsUserAction, type ProjectItem } from '../../core/client/share-states/project-item';
+import { describePrivateItems, needsUserAction, type ProjectItem } from '../../core/client/share-states/project-item';
 import { isNewAndCurrent, readProjectStates } from '../../core/client/share-states/project-states';
 import type { HubFolder } from '../../core/client/state/hub-folder';
 import { hasHeadingEntries } from '../../core/model/context-files/parse';
@@ -64,7 +64,7 @@ function needsDecision({ state, hasUnsharedEdit }: ProjectItem): boolean {
 
 /** Lists edited entries first. Leaves out obsolete entries and finished tasks that were never shared. Runs Git. */
 export async function findUnsharedEntries(folder: HubFolder, project: string): Promise<UnsharedChanges> {
-  const { items, conflicts } = await readProjectStates(folder, project);
+  const { items, blockedItems, conflicts } = await readProjectStates(folder, project);
   const edits = items.filter(({ hasUnsharedEdit, state }) => hasUnsharedEdit && state !== 'unmerged');
   const additions = items.filter((item) => !item.hasUnsharedEdit && isNewAndCurrent(item));
   const undecidedItems = items.filter(needsUserAction).filter(needsDecision);
@@ -73,6 +73,6 @@ export async function findUnsharedEntries(folder: HubFolder, project: string): P
     entries: [...edits, ...additions].map(toUnsharedEntry),
     undecided: undecidedItems.map(toUnsharedEntry),
     pending: items.filter(({ state }) => state === 'pending').map(toUnsharedEntry),
-    conflicts,
+    conflicts: [...conflicts, ...describePrivateItems(blockedItems)],
   };
 }

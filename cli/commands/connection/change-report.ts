@@ -4,7 +4,12 @@ import { groupBy } from '../../../core/base/group-by';
 import { shellCommand } from '../../../core/base/shell-quote';
 import type { OwnDraft } from '../../../core/client/operations/checkout';
 import { describeOversharedEntry } from '../../../core/client/share-states/overshared-text';
-import { getComparedText, needsUserAction, type ProjectItem } from '../../../core/client/share-states/project-item';
+import {
+  describePrivateItems,
+  getComparedText,
+  needsUserAction,
+  type ProjectItem,
+} from '../../../core/client/share-states/project-item';
 import { isCorrectedAfterRetraction, type ProjectStates } from '../../../core/client/share-states/project-states';
 import { removeStaleWarning } from '../../../core/client/share-states/version-base';
 import { formatStaleSource, type StaleSource } from '../../../core/integrations/import/stale-source';
@@ -150,7 +155,12 @@ const lacksOnlyWarning = (item: ProjectItem): boolean =>
  * @param isCurrent false if the hub may have entries that this machine hasn't received
  */
 export function formatChangeLines(
-  { items, conflicts, overshared = [] }: Pick<ProjectStates, 'items' | 'conflicts' | 'overshared'>,
+  {
+    items,
+    conflicts,
+    overshared = [],
+    blockedItems = [],
+  }: Pick<ProjectStates, 'items' | 'conflicts'> & Partial<ProjectStates>,
   wording: Wording,
   isCurrent = true,
 ): string[] {
@@ -185,7 +195,7 @@ export function formatChangeLines(
   const countNewer = ({ length }: readonly unknown[]): string =>
     `${pluralize(length, 'entry has', 'entries have')} a newer version`;
   return [
-    ...conflicts.flatMap((conflict) => ['', sanitizeLine(conflict)]),
+    ...[...conflicts, ...describePrivateItems(blockedItems)].flatMap((message) => ['', sanitizeLine(message)]),
     ...overshared.flatMap((entry) => ['', sanitizeLine(describeOversharedEntry(entry))]),
     ...formatSection(
       'Retracted text is back in your files, and in Git once committed. Readers keep the corrected version.',

@@ -14,7 +14,7 @@ import type { Checkout, SendOptions } from '../../../core/client/operations/chec
 import { viewOutbox } from '../../../core/client/outbox/outbox-view';
 import { describeUnreadEntryFiles } from '../../../core/client/project/entry-files';
 import { describeHiddenEntries } from '../../../core/client/share-states/overshared-text';
-import type { ProjectItem } from '../../../core/client/share-states/project-item';
+import { describePrivateItems, type ProjectItem } from '../../../core/client/share-states/project-item';
 import type { ProjectStates } from '../../../core/client/share-states/project-states';
 import { requireConnection } from '../../../core/client/state/connection-file';
 import { ensureHubFolder, type HubFolder } from '../../../core/client/state/hub-folder';
@@ -31,7 +31,7 @@ import {
   type PublishedEntry,
   getTitle,
 } from '../../../core/model/entry/entry';
-import type { EntryKind } from '../../../core/model/entry/entry-kind';
+import { type EntryKind, getEntryKind } from '../../../core/model/entry/entry-kind';
 import { isRuleEntryId, RULE_ID_PREFIX } from '../../../core/model/entry/rule-id';
 import { toStanding } from '../../../core/model/entry/standing';
 import { getDeclaredStage } from '../../../core/model/entry/status';
@@ -277,6 +277,8 @@ async function sendEdits(context: ShareContext, kinds: readonly EntryKind[] | un
   const skippedItems = states.items.filter((item) => isSkippedChange(item, plan));
   printSkipped({ conflicts: states.conflicts, items: skippedItems }, io);
   explainLeftOut(leftOutItems, io);
+  const blockedItems = states.blockedItems.filter((item) => kinds?.includes(getEntryKind(item)) !== false);
+  describePrivateItems(blockedItems, kinds !== undefined).forEach(createNoticePrinter(io));
   if (!shouldSend) previewIncompleteEntries(plan, io);
   describeHiddenEntries(states).forEach(createNoticePrinter(io));
 

@@ -15,7 +15,7 @@ import { promoteDrafts } from '../../../core/client/operations/promote-drafts';
 import { mayHaveDropped, readVersionNames, viewOutbox } from '../../../core/client/outbox/outbox-view';
 import { describeUnreadEntryFiles } from '../../../core/client/project/entry-files';
 import { requireHubProject } from '../../../core/client/setup/reader-project';
-import { isLeftToMirror, needsUserAction } from '../../../core/client/share-states/project-item';
+import { isExposed, isLeftToMirror, needsUserAction } from '../../../core/client/share-states/project-item';
 import { type ProjectStates, usesRules } from '../../../core/client/share-states/project-states';
 import { readIndexedVersions, readUnsettledStates } from '../../../core/client/share-states/unsettled-states';
 import { type Connection, getClientId, requireConnection } from '../../../core/client/state/connection-file';
@@ -321,6 +321,7 @@ function hasOpenItems(status: ProjectStatus): boolean {
     itemsNeedingAction,
     staleDrafts,
     states.conflicts,
+    states.blockedItems.filter(isExposed),
     editsWithLeftOutSections,
     status.staleImports,
     news.flags,

@@ -5,6 +5,7 @@ import type { ProgramIo } from '../../../core/base/program-io';
 import { readVersionIds } from '../../../core/client/outbox/outbox-view';
 import type { ProjectPaths } from '../../../core/client/project/project-directory';
 import { describeHiddenEntries } from '../../../core/client/share-states/overshared-text';
+import { describePrivateItems } from '../../../core/client/share-states/project-item';
 import {
   isNewAndCurrent,
   type ProjectStates,
@@ -61,7 +62,7 @@ export async function summarizeUnshared(
       !hasUnsharedEdit && (state === 'diverged' || state === 'deleted' || awaitedId !== undefined),
   ).length;
 
-  const lines: string[] = [];
+  const lines = describePrivateItems(states.blockedItems);
   if (changed.length > 0)
     lines.push(`${pluralize(changed.length, 'edit is', 'edits are')} not shared. To share: ctx share --changed`);
   if (otherCount + conflicts.length > 0)

@@ -37,6 +37,8 @@ export interface CommittedText extends TextForms {
   /** The commit's index in the log, where 0 is the newest. */
   readonly position: number;
   readonly sha256: string;
+  /** Known only for a decision record. For an entry, see {@link wasPrivateIn}. */
+  readonly isPrivate?: boolean;
 }
 
 interface TextHistory {
@@ -209,6 +211,27 @@ export function readBranchTip(
     return new Map(entries.map((entry) => [getLocalId(entry, project), getTextForms(entry)]));
   };
   return read().catch(onHubError(() => undefined));
+}
+
+/** Whether an entry's file was private in a commit. If Git fails, it may have been. */
+export async function wasPrivateIn(
+  paths: ProjectPaths,
+  project: string,
+  { type, ids }: { readonly type: EntryType; readonly ids: readonly string[] },
+  commit: string,
+): Promise<boolean> {
+  const { findPrivateFile } = await import('../../documents/records/private-files');
+  const read = async (): Promise<boolean> => {
+    const pathspecs = getEntryPaths(paths, type).map((file) => toRelativePath(paths.root, file));
+    const files = await listCommittedFiles(paths.root, commit, pathspecs);
+    // Git repeats the word after each blob, which here is the file's index.
+    const versions = await readFileVersions(paths.root, files.map(({ blob }, index) => `${blob} ${index}\n`).join(''));
+    return versions
+      .map(({ commit: index, fileText }) => ({ file: files[Number(index)]?.file ?? '', text: fileText }))
+      .filter((source) => findPrivateFile(source) !== undefined)
+      .some(({ text }) => parseContext(type, text).entries.some((entry) => ids.includes(getLocalId(entry, project))));
+  };
+  return read().catch(onHubError(() => true));
 }
 
 interface NamedEntry {

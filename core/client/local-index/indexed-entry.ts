@@ -22,6 +22,8 @@ export interface IndexedEntry extends Omit<FileEntry, 'content'>, Pick<EntryView
   readonly sha256: string;
   /** The hash of its oldest legacy form, if it has one (see `TextForms`). That text may quote a retracted entry. */
   readonly legacySha256?: string | undefined;
+  /** See `ItemFacts`. */
+  readonly privateFile?: string | undefined;
   /** The length of the text, in characters. */
   readonly length: number;
   /** Set if the text may have a `Replaces` field. */
@@ -75,7 +77,12 @@ export const formatWarning = (file: string, { line, message }: FileWarning): str
   line === undefined ? message : `${file}:${line}: ${message}`;
 
 /** @param knownEntries an entry that has the text of one of these isn't classified again */
-function indexEntries(source: ParsedFile, project: string, knownEntries: readonly IndexedEntry[]): IndexedEntry[] {
+async function indexEntries(
+  source: ParsedFile,
+  project: string,
+  knownEntries: readonly IndexedEntry[],
+): Promise<IndexedEntry[]> {
+  const { findPrivateFile } = await import('../../documents/records/private-files');
   const { file, text, document } = source;
   const knownByText = new Map(knownEntries.map((entry) => [getTextKey(entry), entry]));
   const getLineNumber = createLineCounter(text);
@@ -93,6 +100,7 @@ function indexEntries(source: ParsedFile, project: string, knownEntries: readonl
       file,
       line: getLineNumber(entry.span.start),
       sha256: sha256Hex(forms.content),
+      privateFile: findPrivateFile(source),
       length: content.length,
       readText: () => content,
       legacySha256: forms.legacyContents?.map(sha256Hex)[0],
@@ -132,7 +140,7 @@ async function reuseKnownFile(known: IndexedFile, project: string): Promise<Inde
   const { text, entry } = top;
   const addedLineCount = getLineNumberAt(text, text.length) - getLineNumberAt(text, entry.span.start);
   const movedEntries = known.entries.map((knownEntry) => ({ ...knownEntry, line: knownEntry.line + addedLineCount }));
-  const entries = [...indexEntries(top, project, []), ...movedEntries];
+  const entries = [...(await indexEntries(top, project, [])), ...movedEntries];
   const oldWarning = known.warning;
   const warning =
     oldWarning?.line === undefined ? oldWarning : { ...oldWarning, line: oldWarning.line + addedLineCount };
@@ -159,7 +167,7 @@ export async function readIndexedFile(
     return { ...name, sha256: '', entries: [], warning, isSkipped: true };
   }
 
-  const entries = indexEntries(contextFile, project, known?.entries ?? []);
+  const entries = await indexEntries(contextFile, project, known?.entries ?? []);
   const conflict = describeConflict(file, contextFile.text, contextFile.document.conflicts)?.message;
   return { ...name, sha256: sha256Hex(contextFile.text), warning: describeHiddenText(contextFile), conflict, entries };
 }

@@ -1,10 +1,10 @@
-/** Decides what a bulk share does with a private ADR, or an entry that sections follow. */
+/** Decides what a bulk share does with an entry that sections follow. */
 
 import { formatLeftOutNotice } from '../../model/context-files/section-notes';
 import type { PublishedEntry } from '../../model/entry/entry';
 import type { ProjectItem } from '../share-states/project-item';
 import type { Step } from './change';
-import { describePrivate, requireWholeEntry, toSendingStep, toStep } from './share-rules';
+import { requireWholeEntry, toSendingStep, toStep } from './share-rules';
 
 /**
  * Plans sending one item of a bulk share. An entry is normally refused if sections below it would be left out. But if
@@ -12,8 +12,6 @@ import { describePrivate, requireWholeEntry, toSendingStep, toStep } from './sha
  * step then has only a notice in `held`, and the sections, which a person can still join.
  */
 export function toBulkStep(item: ProjectItem, version: PublishedEntry): Step {
-  if (item.record?.isPrivate === true) return { ...toStep(item), held: describePrivate(item) };
-
   const { title, state, versions, leftOutSections, awaitedId } = item;
   const isUnchanged = state === 'shared' || version.id === versions.at(-1)?.id;
   if (leftOutSections !== undefined && isUnchanged)

@@ -178,10 +178,11 @@ export class LoadedProject {
 
   async readStates(): Promise<ProjectStates> {
     const entryStates = await this.readEntryStates();
-    const { items, conflicts } = await this.readRuleStates();
+    const { items, blockedItems, conflicts } = await this.readRuleStates();
     return {
       ...entryStates,
       items: [...entryStates.items, ...items],
+      blockedItems: [...entryStates.blockedItems, ...blockedItems],
       conflicts: [...entryStates.conflicts, ...conflicts],
     };
   }
@@ -236,15 +237,17 @@ export class LoadedProject {
     // An imported copy may stand for a record.
     if (localEntry === undefined || getSourcePath(localEntry.entry.content) !== undefined) return this.findItem(id);
     const index = await this.readIndexedVersions();
-    return this.describeIfNew(localEntry, index) ?? this.findItem(id);
+    return (await this.describeIfNew(localEntry, index)) ?? this.findItem(id);
   }
 
   /** Returns the item of an entry that was surely never shared, and so needs no comparison. */
-  private describeIfNew(localEntry: LocalEntry, index: VersionIndex): ProjectItem | undefined {
+  private async describeIfNew(localEntry: LocalEntry, index: VersionIndex): Promise<ProjectItem | undefined> {
     // An entry without an ID comment may be a shared one with a new title.
     const hasUnknownId = localEntry.entry.id !== undefined && !index.has(localEntry.id);
     if (index.size > 0 && !hasUnknownId) return undefined;
-    return { ...toNewItem(localEntry), ...findLeftOutText(localEntry, this.project, index) };
+    const { findPrivateFile } = await import('../../documents/records/private-files');
+    const privateFile = findPrivateFile(localEntry.source);
+    return { ...toNewItem(localEntry), privateFile, ...findLeftOutText(localEntry, this.project, index) };
   }
 
   private async findRecordItem(id: string): Promise<ProjectItem | undefined> {
@@ -267,7 +270,7 @@ export class LoadedProject {
     if (ruleId !== undefined) return this.findRule(ruleId);
 
     const index = await this.readVersions();
-    const newItem = localEntry && this.describeIfNew(localEntry, index);
+    const newItem = localEntry && (await this.describeIfNew(localEntry, index));
     const item = newItem ?? (await this.indexEntryStates()).get(id);
     if (item !== undefined) return item;
 
@@ -296,7 +299,8 @@ export class LoadedProject {
     const { groupVersionsByRule, locateRule } = await import('../share-states/rule-versions');
     const file = (await this.readRuleFiles()).get(id);
     const location = file === undefined ? undefined : locateRule(this.paths.root, file);
-    const item = (await this.readRuleStates()).items.find((candidate) => candidate.id === id);
+    const { items, blockedItems } = await this.readRuleStates();
+    const item = [...items, ...blockedItems].find((candidate) => candidate.id === id);
     if (item !== undefined) return { ...item, location };
 
     const versions = groupVersionsByRule(await this.readVersions()).get(id) ?? [];

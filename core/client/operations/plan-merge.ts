@@ -15,13 +15,13 @@ import { JOB_TOOL } from '../../model/entry/stage';
 import { setStatusField } from '../../model/fields/edit';
 import { REMOVED_STATUS } from '../../model/lifecycle/verdicts';
 import { listForms } from '../../stored-forms/shares/legacy-text';
-import { readLastChangeTime } from '../history/entry-history';
+import { type CommittedText, readLastChangeTime, wasPrivateIn } from '../history/entry-history';
 import { buildVersion } from '../outbox/build-version';
 import { wasRetracted } from '../outbox/share-ledger';
 import { describeUnreadEntryFiles } from '../project/entry-files';
 import type { MergedRules } from '../share-states/merged-rules';
 import { describeHiddenEntries } from '../share-states/overshared-text';
-import { getComparedText, type ProjectItem } from '../share-states/project-item';
+import { describePrivateItems, getComparedText, type ProjectItem } from '../share-states/project-item';
 import {
   isCorrectedAfterRetraction,
   isNewAndCurrent,
@@ -29,7 +29,7 @@ import {
   usesRules,
 } from '../share-states/project-states';
 import { SharedTexts } from '../share-states/shared-texts';
-import { isCommittedAfter, type VersionHistory } from '../share-states/version-base';
+import { isCommittedAfter, listVersionIds, type VersionHistory } from '../share-states/version-base';
 import { toBulkStep } from './bulk-step';
 import type { Change, ImportEvidence, Plan, Step } from './change';
 import type { LoadedProject } from './loaded-project';
@@ -90,9 +90,18 @@ class MergePlanner {
       (await this.mayOverride(item));
     if (!isAllowed) return undefined;
 
-    const isDoubtful = await this.mayRepeatRetractedText(item, lastCommit.sha256);
+    const isDoubtful =
+      (await this.mayRepeatRetractedText(item, lastCommit.sha256)) || (await this.isPrivateEdit(item, lastCommit));
     const text = isDoubtful ? await history.readNewestText(item.versions, item) : sendableContent;
     return text === undefined ? undefined : buildNextVersion(item, setStatusField(text, REMOVED_STATUS));
+  }
+
+  /** Whether a committed text was never shared, and its file was private then. */
+  private async isPrivateEdit(item: ProjectItem, { commit, sha256, isPrivate }: CommittedText): Promise<boolean> {
+    const { type, versions } = item;
+    if (versions.some((version) => version.sha256 === sha256)) return false;
+    const { paths, project } = this.loaded;
+    return isPrivate ?? wasPrivateIn(paths, project, { type, ids: listVersionIds(item, versions) }, commit);
   }
 
   /** Whether the branch's text replaces a newer version that it isn't based on. */
@@ -206,6 +215,7 @@ export async function planMergeShare(loaded: LoadedProject, { imports }: Change<
     notices: [
       ...(await describeUnreadEntryFiles(folder.project)),
       ...describeHiddenEntries({ overshared }),
+      ...describePrivateItems(blockedItems, true),
       ...sectionNotices,
       ...(rulePlan?.notices ?? []),
     ],

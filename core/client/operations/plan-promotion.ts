@@ -52,5 +52,12 @@ export async function planPromotions(loaded: LoadedProject, { isMerged = false }
   const drafts = await listDrafts(folder, loaded.project, isMerged ? openFiles : undefined);
   // `planMergedRules` publishes the rules from the files, with the commit that they are from.
   const promotable = isMerged ? drafts.filter(({ id }) => !isRuleEntryId(id)) : drafts;
-  return { steps: promotable.map((draft) => toPromotion(draft, index)).filter((step) => step !== undefined) };
+  const steps = promotable.map((draft) => toPromotion(draft, index)).filter((step) => step !== undefined);
+  if (steps.length === 0) return { steps };
+
+  // An entry's text stays the same when its file becomes private.
+  const { findPrivateFile } = await import('../../documents/records/private-files');
+  const privateEntries = (await loaded.readEntries()).filter(({ source }) => findPrivateFile(source) !== undefined);
+  const privateChains = new Set(privateEntries.map(({ id }) => index.get(id)));
+  return { steps: steps.filter(({ id }) => !privateChains.has(index.get(id))) };
 }

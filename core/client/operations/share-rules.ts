@@ -33,7 +33,7 @@ import { formatOverwriteAdvice } from '../outbox/entry-versions';
 import { wasRetracted } from '../outbox/share-ledger';
 import { stripFields } from '../outbox/strip-fields';
 import { recognizeUnseenVersion } from '../outbox/unseen-versions';
-import type { ProjectItem } from '../share-states/project-item';
+import { describePrivate, isPrivate, type ProjectItem } from '../share-states/project-item';
 import { SharedTexts } from '../share-states/shared-texts';
 import type { ChangeArguments, Refusal, Step } from './change';
 import type { LoadedProject } from './loaded-project';
@@ -45,18 +45,9 @@ type ShareOptions = Omit<ChangeArguments['share'], 'ids'>;
 
 export const toStep = ({ id, type, title, location }: ProjectItem): Step => ({ id, type, title, location });
 
-/** Says why a private ADR isn't sent. Returns undefined for any other item. */
-export function describePrivate({ id, record, versions }: ProjectItem): string | undefined {
-  if (record?.isPrivate !== true) return undefined;
-  const problem = `${toSingleLine(record.path)} is private, because of its front matter or its folder, so it wasn't shared.`;
-  if (versions.every(({ redacted }) => redacted)) return problem;
-  return `${problem} To erase what was shared earlier: ${shellCommand`ctx retract ${id}`}`;
-}
-
-/** Plans sending a version, which the caller has found to follow the rules. A private ADR is refused. */
+/** Plans sending a version, which the caller has found to follow the rules. A private item is refused. */
 export function toSendingStep(item: ProjectItem, version: PublishedEntry): Step {
-  const problem = describePrivate(item);
-  if (problem !== undefined) return { ...toStep(item), refusal: { code: 'invalid', problem } };
+  if (isPrivate(item)) return { ...toStep(item), refusal: { code: 'invalid', problem: describePrivate(item) } };
 
   const newest = item.versions.at(-1);
   const base = newest === undefined ? undefined : { id: newest.id, isRetracted: newest.redacted === true };
@@ -238,7 +229,7 @@ export async function planPartialChange(loaded: LoadedProject, change: PartialCh
   const { id, blocker, state, versions, leftOutSections } = item;
   const step = toStep(item);
   if (versions.length === 0) return step;
-  if (item.record?.isPrivate === true) return { ...step, held: describePrivate(item) };
+  if (isPrivate(item)) return { ...step, held: describePrivate(item) };
   if (state === 'retracted')
     return { ...step, held: `${nameRetracted(id)} was retracted, so this change wasn't shared.` };
   if (blocker !== undefined) return { ...step, refusal: { code: 'bad_data', problem: blocker } };

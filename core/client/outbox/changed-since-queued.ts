@@ -40,7 +40,10 @@ export class ChangedSinceQueued {
 
   private readonly readContents = lazy(async () => {
     const entries = await readLocalEntries(this.folder.project, this.project, { skipsUnreadable: true });
-    return new Map(entries.map(({ id, entry }) => [id, getSharedContent(entry)]));
+    // Making a file private takes its entries back, as deleting them does.
+    const { findPrivateFile } = await import('../../documents/records/private-files');
+    const shareable = entries.filter(({ source }) => findPrivateFile(source) === undefined);
+    return new Map(shareable.map(({ id, entry }) => [id, getSharedContent(entry)]));
   });
 
   async isChanged(version: PublishedEntry, source: QueuedSource): Promise<boolean> {

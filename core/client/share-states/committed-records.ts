@@ -48,8 +48,9 @@ export class CommittedRecords {
         const records = await this.read(blob, file, () => Promise.resolve([{ path: file, blob }])).catch(
           onHubError(() => []),
         );
+        const isPrivate = records.some((record) => record.isPrivate === true);
         for (const content of selectTexts(records, contents))
-          commits.push({ content, commit, position: commits.length, sha256: sha256Hex(content) });
+          commits.push({ content, commit, position: commits.length, sha256: sha256Hex(content), isPrivate });
       }
     }
     return commits;

@@ -39,6 +39,8 @@ export interface ComparedEntry {
   readonly state?: TaskState | undefined;
   /** False if its legacy form is the same text, so that no file has to be parsed to find out. See `TextForms`. */
   readonly hasLegacyForm?: boolean;
+  /** See `ItemFacts`. */
+  readonly privateFile?: string | undefined;
 }
 
 export interface StateQuery {
@@ -188,7 +190,8 @@ async function addRecords(query: StateQuery, items: readonly ItemFacts[]): Promi
   };
   const updatedItems = items.map((item) => {
     if (!isChangedRecord(item)) return item;
-    return { ...item, content: findFacts(item.id)?.content ?? item.content };
+    const { content = item.content, privateFile } = findFacts(item.id) ?? {};
+    return { ...item, content, ...(privateFile !== undefined && { privateFile }) };
   });
   const addedItems = sharedRecords.map(({ id }) => findFacts(id)).filter((facts) => facts !== undefined);
   return [...updatedItems, ...addedItems];
@@ -203,8 +206,9 @@ const isRecord = (content = ''): boolean => parseRecordContent(content) !== unde
 async function listFileItems(query: StateQuery, history: VersionHistory): Promise<ItemFacts[]> {
   const items: ItemFacts[] = [];
   for (const entry of query.entries) {
-    const { id, type, title, date } = entry;
-    const item = { id, type, title, date, content: getSharedContent(entry), versions: query.versions.get(id) ?? [] };
+    const { id, type, title, date, privateFile } = entry;
+    const versions = query.versions.get(id) ?? [];
+    const item = { id, type, title, date, privateFile, content: getSharedContent(entry), versions };
     const isSettled = isUnchanged(item) && item.versions.at(-1)?.redacted !== true;
     if (isSettled || entry.hasLegacyForm === false) items.push(item);
     else items.push({ ...item, legacyContents: await history.findLegacyContents(item) });

@@ -21,7 +21,7 @@ import type { HubFolder } from '../state/hub-folder';
 import { openProjectSession } from '../transport/address-failover';
 import { type HubSession, withSession } from '../transport/hub-session';
 import { planAdoption } from './adoption-changes';
-import type { ProjectItem } from './project-item';
+import { describePrivateItems, type ProjectItem } from './project-item';
 import type { ProjectStates } from './project-states';
 import { readRuleHistory } from './rule-history';
 import { readRuleStates } from './rule-states';
@@ -30,7 +30,7 @@ import { isWithheldRule, readRuleVersions, toRuleText } from './rule-versions';
 export interface MergedRules {
   /** Rule versions, followed by adoption entries. */
   readonly entries: readonly PublishedEntry[];
-  /** Messages that explain why an adoption entry isn't sent. */
+  /** Messages that explain why a private rule or an adoption entry isn't sent. */
   readonly notices: readonly string[];
   /** The rules that aren't sent, and those that were never merged. */
   readonly skipped: Pick<ProjectStates, 'items' | 'conflicts'>;
@@ -121,7 +121,13 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
   const entries: PublishedEntry[] = [];
   const skippedRules: ProjectItem[] = [];
   for (const ruleId of [...localRules.keys(), ...deletedRuleIds]) {
-    const { rule, content = formatDeletedRuleEntry(ruleId), legacyContents } = localRules.get(ruleId) ?? {};
+    const {
+      rule,
+      content = formatDeletedRuleEntry(ruleId),
+      legacyContents,
+      privateFile,
+    } = localRules.get(ruleId) ?? {};
+    if (privateFile !== undefined) continue;
     const forms = listForms({ content, legacyContents });
     // A draft isn't in effect, so it neither stands in for the merged text nor has to be overridden.
     const newestVersion = hubChains.get(ruleId)?.findLast(({ meta }) => meta?.draft === undefined);
@@ -164,7 +170,7 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
   const adoption = await planAdoption({ root, isRepository, isMerged: true }, log);
   return {
     entries: [...entries, ...adoption.entries],
-    notices: adoption.notices,
+    notices: [...describePrivateItems(items, true), ...adoption.notices],
     skipped: { items: [...skippedRules, ...unmergedRules], conflicts: errors },
   };
 }

@@ -3,9 +3,11 @@
  * an item before it is compared with its shared versions, and `ProjectItem` adds the result.
  */
 
+import { shellCommand } from '../../base/shell-quote';
 import type { DecisionRecord } from '../../documents/records/record';
 import type { EntryType } from '../../model/entry/entry';
 import type { NewerVersion, ShareState } from '../../model/entry/share-state';
+import { toSingleLine } from '../../model/entry/untrusted-text';
 import type { DeclaredStage } from '../../model/fields/status';
 import { getTextAsShared } from '../../stored-forms/shares/legacy-text';
 import type { EntryVersion } from '../outbox/entry-versions';
@@ -22,6 +24,8 @@ export interface ItemFacts {
   /** The text's legacy forms, one of which may be what the hub has. See `TextForms`. */
   readonly legacyContents?: readonly string[] | undefined;
   readonly date?: string | undefined;
+  /** Its file's path within the project, if that file is private. Nothing of it may be sent then. */
+  readonly privateFile?: string | undefined;
   /** The shared and queued versions, oldest first. */
   readonly versions: readonly EntryVersion[];
 }
@@ -105,3 +109,27 @@ export const getComparedText = ({
   versions,
 }: Pick<ItemFacts, 'content' | 'legacyContents' | 'versions'>): string | undefined =>
   content === undefined ? undefined : getTextAsShared({ content, legacyContents }, versions);
+
+type PrivateFacts = Pick<ProjectItem, 'id' | 'privateFile' | 'versions' | 'isMirrored'>;
+
+export const isPrivate = ({ privateFile }: PrivateFacts): boolean => privateFile !== undefined;
+
+/** Whether readers have a version from before the item's file became private. */
+export const isExposed = (item: PrivateFacts): boolean =>
+  isPrivate(item) && item.versions.some(({ sequence, redacted }) => sequence !== undefined && redacted !== true);
+
+/** Says why a private item isn't shared, and what to do if readers have it. */
+export function describePrivate(item: PrivateFacts): string {
+  const fact = `${toSingleLine(item.privateFile ?? '')} is private, because of its front matter or its path`;
+  if (!isExposed(item)) return `${fact}, so it wasn't shared.`;
+  const advice =
+    item.isMirrored === true
+      ? 'The mirror hides that once the change is merged.'
+      : `To erase that: ${shellCommand`ctx retract ${item.id}`}`;
+  return `${fact}, but readers still have what was shared earlier. ${advice}`;
+}
+
+/** @param includesUnshared also names the private files that readers have nothing of, which need no action */
+export function describePrivateItems(items: readonly PrivateFacts[], includesUnshared = false): string[] {
+  return [...new Set(items.filter(includesUnshared ? isPrivate : isExposed).map(describePrivate))];
+}

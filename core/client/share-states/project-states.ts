@@ -19,12 +19,12 @@ import type { HubFolder } from '../state/hub-folder';
 import { type ComparedEntry, readEntryStates, type StateQuery } from './entry-states';
 import { findLeftOutText, type LeftOutText } from './left-out-text';
 import { findMovedEntries } from './moved-entries';
-import { getComparedText, type ProjectItem } from './project-item';
+import { getComparedText, isPrivate, type ProjectItem } from './project-item';
 import { listVersionIds } from './version-base';
 
 export interface ProjectStates {
   readonly items: readonly ProjectItem[];
-  /** The entries that `conflicts` are about, and those that are only sections of another entry. */
+  /** The entries that `conflicts` are about, those that are only sections of another entry, and all private items. */
   readonly blockedItems: readonly ProjectItem[];
   /** One message for each merge conflict, duplicate ID, moved entry or invalid rule that blocks sharing. */
   readonly conflicts: readonly string[];
@@ -135,8 +135,11 @@ export async function compareEntries(
   const moveMessages = await findMovedEntries(folder.project, project, missingEntries);
 
   const blockedIds = new Set([...blockedEntries, ...moveMessages.keys()].map(({ id }) => id));
-  const isBlocked = ({ id, type, content, ownerId }: ProjectItem): boolean =>
-    ownerId !== undefined || blockedIds.has(id) || (content === undefined && blockedTypes.has(type));
+  const isBlocked = ({ id, type, content, ownerId, privateFile }: ProjectItem): boolean =>
+    privateFile !== undefined ||
+    ownerId !== undefined ||
+    blockedIds.has(id) ||
+    (content === undefined && blockedTypes.has(type));
 
   const importHistory = await readImportHistory(folder.project);
   const isLocalGuideline = ({ id, type, versions: chain }: ProjectItem): boolean =>
@@ -161,6 +164,7 @@ export async function readProjectEntryStates(
   project: string,
   preloaded?: { readonly localEntries: readonly LocalEntry[]; readonly versions: VersionIndex },
 ): Promise<ProjectStates> {
+  const { findPrivateFile } = await import('../../documents/records/private-files');
   const localEntries = preloaded?.localEntries ?? (await readLocalEntries(folder.project, project));
   const versions = preloaded?.versions ?? (await readVersions(folder));
   const entries = localEntries.map(({ entry, id, source, location, blocker }) => ({
@@ -168,6 +172,7 @@ export async function readProjectEntryStates(
     id,
     location,
     blocker: blocker?.message,
+    privateFile: findPrivateFile(source),
     ...findLeftOutText({ entry, source }, project, versions),
   }));
   const states = await compareEntries({ folder, project, versions }, entries);
@@ -185,7 +190,8 @@ export async function addRuleStates(
   const { items, conflicts } = await readRuleStates(folder);
   return {
     ...entryStates,
-    items: [...entryStates.items, ...items],
+    items: [...entryStates.items, ...items.filter((item) => !isPrivate(item))],
+    blockedItems: [...entryStates.blockedItems, ...items.filter(isPrivate)],
     conflicts: [...entryStates.conflicts, ...conflicts],
   };
 }

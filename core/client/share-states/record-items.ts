@@ -186,6 +186,7 @@ export class RecordItems {
       content: this.getContent(record),
       versions,
       record,
+      ...(record.isPrivate === true && { privateFile: record.path }),
       location,
       awaitedId,
     };

@@ -141,12 +141,12 @@ function addLocation(item: ProjectItem, { root, localRules }: RuleVersions): Pro
 function listRuleItems({ localRules, chains, errors }: RuleVersions): ItemFacts[] {
   const items: ItemFacts[] = [];
   for (const id of new Set([...chains.keys(), ...localRules.keys()])) {
-    const { rule, content, legacyContents } = localRules.get(id) ?? {};
+    const { rule, content, legacyContents, privateFile } = localRules.get(id) ?? {};
     const versions = chains.get(id) ?? [];
     const newest = versions.at(-1);
     const isGoneFromHub = newest?.redacted === true || newest?.sha256 === sha256Hex(formatDeletedRuleEntry(id));
     if (rule === undefined && (errors.length > 0 || isGoneFromHub)) continue;
-    items.push({ id, type: 'convention', title: rule?.title ?? id, content, legacyContents, versions });
+    items.push({ id, type: 'convention', title: rule?.title ?? id, content, legacyContents, versions, privateFile });
   }
   return items;
 }

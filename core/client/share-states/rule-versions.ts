@@ -4,6 +4,7 @@
 
 import path from 'node:path';
 import { decodeTextFile } from '../../base/decode';
+import { isPrivateRule } from '../../documents/records/private-files';
 import { sha256Hex } from '../../machine/files/sha256';
 import { groupRuleVersions, toRuleEntryId } from '../../model/entry/rule-id';
 import { type Rule, RULES_DIR } from '../../rules/formats/model';
@@ -18,6 +19,8 @@ import type { ItemFacts, ItemLocation } from './project-item';
 
 interface ShareableRule extends TextForms {
   readonly rule: Rule;
+  /** See `ItemFacts`. */
+  readonly privateFile: string | undefined;
 }
 
 type RuleFacts = Pick<ItemFacts, 'id' | 'content' | 'legacyContents' | 'versions'>;
@@ -46,10 +49,20 @@ export async function readRuleVersions(
   { config, rules, problems } = loadLocalRules(folder.project.root),
 ): Promise<RuleVersions> {
   const { root } = folder.project;
+  const folders = [RULES_DIR, ...config.folders.map(({ path }) => path)];
+  const toShareable = (rule: Rule): ShareableRule => {
+    // A mark is none of a rule's own settings, so most files needn't be read again.
+    const text = rule.otherSettings.length === 0 ? '' : locateRule(root, rule.file).text;
+    return {
+      rule,
+      ...getRuleForms(rule),
+      privateFile: isPrivateRule(rule.file, text, folders) ? rule.file : undefined,
+    };
+  };
   return {
     root,
-    folders: [RULES_DIR, ...config.folders.map(({ path }) => path)],
-    localRules: new Map(rules.map((rule) => [toRuleEntryId(rule.name, sha256Hex), { rule, ...getRuleForms(rule) }])),
+    folders,
+    localRules: new Map(rules.map((rule) => [toRuleEntryId(rule.name, sha256Hex), toShareable(rule)])),
     chains: groupVersionsByRule(await readVersions(folder)),
     errors: problems
       .filter(({ severity }) => severity === 'error')

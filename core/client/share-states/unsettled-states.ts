@@ -129,7 +129,10 @@ export async function readUnsettledStates(folder: HubFolder, project: string): P
   const leftOutById = new Map(await readLeftOutText(folder, index, project, versions));
 
   const needsState = (entry: IndexedEntry): boolean =>
-    blockers.has(entry) || leftOutById.has(entry.id) || !isSettled(entry, versions.get(entry.id));
+    entry.privateFile !== undefined ||
+    blockers.has(entry) ||
+    leftOutById.has(entry.id) ||
+    !isSettled(entry, versions.get(entry.id));
   const settledIds = index.entries.filter((entry) => !needsState(entry)).map(({ id }) => id);
   const entries = index.entries.filter(needsState).map((entry) => ({
     ...toFileEntry(entry),

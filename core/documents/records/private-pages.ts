@@ -1,6 +1,6 @@
 /**
- * The one rule for what keeps a page from readers, whether it is an ADR or a guide: a mark in its front matter, or the
- * name of its file or folder.
+ * The one rule for what keeps a page from readers, whether it is an ADR, a guide, an entry file or a rule: a mark in its
+ * front matter, or the name of its file or folder.
  */
 
 import { splitPageByLines } from '../../stored-forms/front-matter-lines';
@@ -12,14 +12,22 @@ export type PageMark = 'private' | 'draft';
 /** Jekyll and Hugo read YAML 1.1, which has all of these. */
 const YES = /^(?:true|yes|y|on|1)$/i;
 const NO = /^(?:false|no|n|off|0)$/i;
-const PRIVATE_LEVEL = /^(?:private|confidential)$/i;
+
+/** These fields are only about who may read a page, so a level counts anywhere in them: `C4 - Restricted (board)`. */
+const LEVEL_FIELD = /^(?:\w{1,20}[-_ ]?)?(?:classification|sensitivity|confidentiality)$|^visibility$/;
+const PRIVATE_LEVEL = /(?<!\b(?:non|not)[-_ ])(?<![a-z])(?:private|confidential|restricted|secret)(?![a-z])/i;
+/** A tag such as `private`, `secret` or `confidential-computing` may be a topic. `highly-confidential` can't be one. */
+const TAG_FIELD = /^(?:tags?|labels?|category|categories|status)$/;
+const PRIVATE_TAG = /(?<!\b(?:non|not)[-_ ])(?<![a-z])confidential$/i;
 
 function findMark(field: string, value: string): PageMark | undefined {
   // Hugo and Zola keep a site's own fields in a table.
   const name = field.toLowerCase().replace(/^(?:params|extra)\./, '');
   if (/^(?:private|confidential|hidden|unlisted)$/.test(name) && YES.test(value)) return 'private';
   if (/^(?:published|publish|public)$/.test(name) && NO.test(value)) return 'private';
-  if (/^(?:visibility|classification|sensitivity|status)$/.test(name) && PRIVATE_LEVEL.test(value)) return 'private';
+  if (LEVEL_FIELD.test(name) && PRIVATE_LEVEL.test(value)) return 'private';
+  if (TAG_FIELD.test(name) && PRIVATE_TAG.test(value)) return 'private';
+  if (name === 'status' && /^private$/i.test(value)) return 'private';
   return name === 'draft' && YES.test(value) ? 'draft' : undefined;
 }
 
@@ -27,7 +35,7 @@ function findMark(field: string, value: string): PageMark | undefined {
 const LOOSE_FIELD =
   /(?:^|[{,]\s{0,99})["']?(\w{1,20})["']?[ \t]{0,99}[:=]\s{0,99}(?:[-!&>|]\S{0,99}\s{1,99}){0,2}\[?["']{0,3}(\w{1,12})["']{0,3}(?=[ \t]{0,99}(?:[#,}\]]|$))/gm;
 /** Matches `:private: true`, which is how AsciiDoc and reStructuredText write a page's fields. */
-const ATTRIBUTE = /^:(?:page-)?(\w{1,20}):[ \t]+(\w{1,12})[ \t]*$/gm;
+const ATTRIBUTE = /^:(?:page-)?([\w-]{1,30}):[ \t]+(\S.*)$/gm;
 const MAX_HEADER_LENGTH = 2 * 1024;
 
 type Field = readonly [name: string, value: string];
@@ -49,10 +57,11 @@ function listLooseFields(frontMatter: string): Field[] {
 export function listPossibleFields(page: string, text: string): readonly Field[] {
   const parsed = splitPage(text);
   const fields = listLooseFields(parsed.unparsed ?? '');
-  for (const [name, value] of [...splitPageByLines(text).fields, ...parsed.fields])
-    for (const item of value.split(', ')) fields.push([name, item]);
-  if (!/\.(?:adoc|asciidoc|asc|rst|rest)$/i.test(page)) return fields;
-  return [...fields, ...matchFields(text.slice(0, MAX_HEADER_LENGTH), ATTRIBUTE)];
+  const hasAttributes = /\.(?:adoc|asciidoc|asc|rst|rest)$/i.test(page);
+  const attributes = hasAttributes ? matchFields(text.slice(0, MAX_HEADER_LENGTH), ATTRIBUTE) : [];
+  for (const [name, value] of [...splitPageByLines(text).fields, ...parsed.fields, ...attributes])
+    for (const item of value.split(', ')) fields.push([name, item.trim()]);
+  return fields;
 }
 
 export const hasMark = (fields: readonly Field[], mark: PageMark): boolean =>

@@ -43,7 +43,7 @@ export interface PassInput extends HoldInput {
   readonly project: string;
   /** No two of them belong to the same chain. */
   readonly items: readonly TipItem[];
-  /** The chains of private records. A pass hides them, whereas retiring one would publish its text again. */
+  /** The chains of private files. A pass hides them, whereas retiring one would publish its text again. */
   readonly privateChains: ReadonlySet<Chain>;
   /** The chains that users have shared, and that the branch never had. */
   readonly unpushedChains: ReadonlySet<Chain>;

@@ -1,4 +1,4 @@
-/** Finds what readers still have of the records (ADRs) that have become private, so that a pass can hide it. */
+/** Finds what readers still have of the records (ADRs), entries and rules that have become private, so that a pass can hide it. */
 
 import { isImportable } from '../../../core/documents/records/formats/source-locations';
 import { listPrivatePlaces } from '../../../core/documents/records/private-pages';
@@ -25,11 +25,19 @@ export function findPrivateChains(
   const privatePaths = new Set(listPrivateFiles(tip).flatMap((file) => [file, ...(formerPaths.get(file) ?? [])]));
   const itemsByChain = new Map(items.map((item) => [chains.find(item.id, item.kind), item]));
 
+  // A rule's ID comes from its path, so a rule that has moved has left a chain behind.
+  const privateItems = items.filter(isPrivateItem);
+  const movedRules = privateItems.filter(({ kind }) => kind === 'rule');
+  const leftChains = new Set(
+    movedRules.flatMap(({ formerIds = [] }) => formerIds.map((id) => chains.find(id, 'rule'))),
+  );
+
   const isPrivate = (chain: Chain): boolean => {
     const item = itemsByChain.get(chain);
     if (item !== undefined) return isPrivateItem(item);
+    if (leftChains.has(chain)) return true;
     const newest = chain.versions.findLast(({ isWithheld }) => !isWithheld);
     return newest !== undefined && privatePaths.has(findRecordPath(newest) ?? '');
   };
-  return new Set(privatePaths.size === 0 ? [] : chains.all.filter(isPrivate));
+  return new Set(privatePaths.size + privateItems.length === 0 ? [] : chains.all.filter(isPrivate));
 }

@@ -152,7 +152,8 @@ async function readRenames(
     ...listPrivateFiles(tip),
     ...rules.items.map(({ file }) => file),
   ];
-  const { formerPaths } = await readHistory(hasErasedEntry || hasLostEntry || isPathGone ? tipPaths : []);
+  const mayHaveMoved = hasErasedEntry || hasLostEntry || isPathGone || rules.items.some(isPrivateItem);
+  const { formerPaths } = await readHistory(mayHaveMoved ? tipPaths : []);
 
   // A derived ID depends on the entry's heading, so an ID that the hub doesn't know may only mean a new heading.
   const knowsEntries = chains.all.length > 0 || hasLostEntry;
@@ -265,7 +266,9 @@ async function readTip({ clone, settings }: PlanRequest, readHistory: HistoryRea
 function describeTip({ files, records }: Tip, items: readonly TipItem[], chains: ProjectChains, folder: string) {
   const count = (kind: TipItem['kind']): number =>
     items.filter((item) => item.kind === kind && !isPrivateItem(item)).length;
-  const guidelineCount = items.filter(({ id, isGuideline }) => isGuideline === true && !chains.find(id)).length;
+  const guidelineCount = items.filter(
+    (item) => item.isGuideline === true && !isPrivateItem(item) && !chains.find(item.id),
+  ).length;
 
   const nestedProjectNotes = files.nestedProjects.map((file) => ({
     file,
@@ -273,7 +276,7 @@ function describeTip({ files, records }: Tip, items: readonly TipItem[], chains:
   }));
   const privateNotes = items.filter(isPrivateItem).map(({ file }) => ({
     file,
-    message: "It is private, because of its front matter or its folder, so it isn't published.",
+    message: "It is private, because of its front matter or its path, so it isn't published.",
   }));
   const notes: FileProblem[] = [...nestedProjectNotes, ...privateNotes, ...records.notes];
   if (guidelineCount > 0) {

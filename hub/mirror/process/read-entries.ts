@@ -20,6 +20,7 @@ import {
 } from '../../../core/client/project/project-directory';
 import { isInThemeFolder } from '../../../core/documents/records/formats/source-locations';
 import { isInFolder, listParents } from '../../../core/documents/records/paths';
+import { findPrivateFile } from '../../../core/documents/records/private-files';
 import { findStrayFiles, isKeptFolder, type TextReader } from '../../../core/integrations/import/stray-entries';
 import { parseText } from '../../../core/model/context-files/add-inputs';
 import { findHiddenTextProblems } from '../../../core/model/context-files/diagnose';
@@ -32,7 +33,7 @@ import { findRecordPath } from '../../../core/model/entry/record-source';
 import { getContentWithComments } from '../../../core/stored-forms/shares/legacy-text';
 import { MAX_TIP_BYTES } from '../limits';
 import type { FileProblem } from '../messages';
-import { type TipItem } from '../tip/tip';
+import { isPrivateItem, type TipItem } from '../tip/tip';
 import { LINK_MESSAGE, type TipFiles, tryRead } from '../tip/tip-files';
 
 const ENTRIES_DIR = `${CONTEXT_DIR}/entries`;
@@ -178,6 +179,7 @@ export async function readTipEntries(files: TipFiles, project: string): Promise<
       const onDoubt = (message: string): void => reportDoubt(type, { file, message });
       const onProblem = (message: string): void => void problems.push({ file, message });
       const fileEntries = tryRead(() => parseEntryFile(type, read(), onDoubt, onProblem), onDoubt) ?? [];
+      const isPrivate = fileEntries.length > 0 && findPrivateFile({ file, text: decode(read()) }) !== undefined;
       for (const entry of fileEntries) {
         const id = getLocalId(entry, project);
         if (!isEntryId(id)) {
@@ -189,7 +191,8 @@ export async function readTipEntries(files: TipFiles, project: string): Promise<
         // A list item with only a comment has nothing for readers.
         if (content === '') continue;
         const formerContents = [getContentWithComments(entry)].filter((text) => text !== content);
-        allItems.push({ kind: 'entry', id, type, content, formerContents, file, date: entry.date, isGuideline });
+        const { date } = entry;
+        allItems.push({ kind: 'entry', id, type, content, formerContents, file, date, isGuideline, isPrivate });
       }
     }
   }
@@ -200,11 +203,11 @@ export async function readTipEntries(files: TipFiles, project: string): Promise<
   problems.push(...(await listStrayFiles(files)));
   const findMove = await createMoveFinder(files, [...misplacedFiles, ...files.paths.filter(isInThemeFolder)]);
 
-  // Of identical copies of an entry, the first is used. Different texts with one ID are all left out.
+  // Of identical copies of an entry, the first or a private one is used. Different texts with one ID are all left out.
   const items: TipItem[] = [];
   for (const group of groupBy(allItems, ({ id }) => id).values()) {
     const isSameText = new Set(group.map(({ type, content }) => `${type} ${content}`)).size === 1;
-    if (isSameText) items.push(...group.slice(0, 1));
+    if (isSameText) items.push(...[...group.filter(isPrivateItem), ...group].slice(0, 1));
     else for (const { type, file } of group) reportDoubt(type, { file, message: describeDuplicateId(group) });
   }
 

@@ -2,6 +2,7 @@
 
 import { requireText } from '../../../core/base/decode';
 import { isInFolder } from '../../../core/documents/records/paths';
+import { isPrivateRule } from '../../../core/documents/records/private-files';
 import { sha256Hex } from '../../../core/machine/files/sha256';
 import { toAdoptionKey } from '../../../core/model/entry/adoption-id';
 import { toRuleEntryId } from '../../../core/model/entry/rule-id';
@@ -86,7 +87,9 @@ export async function readTipRules(files: TipFiles, project: string): Promise<Ti
   const items = rules.map((rule): TipItem => {
     const id = toRuleEntryId(rule.name, sha256Hex);
     const { content, legacyContents = [] } = getRuleForms(rule);
-    return { kind: 'rule', id, type: 'convention', content, formerContents: legacyContents, file: rule.file };
+    const { file } = rule;
+    const isPrivate = isPrivateRule(file, requireText(ruleFiles.get(file)?.read() ?? Buffer.of()), folders);
+    return { kind: 'rule', id, type: 'convention', content, formerContents: legacyContents, file, isPrivate };
   });
 
   // A typo in the configuration would make a source look unfollowed.

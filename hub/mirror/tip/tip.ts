@@ -41,6 +41,8 @@ export interface TipItem {
   readonly linkFolder?: string | undefined;
   /** An imported guideline stays in its project, unless a user has shared it. */
   readonly isGuideline?: boolean | undefined;
+  /** See `private-pages.ts`. */
+  readonly isPrivate?: boolean;
   readonly record?: DecisionRecord & RecordName;
   /** Its contents as a hub may have stored them, if those differ. See `DecisionRecord.formerReadings` and `TextForms`. */
   readonly formerContents?: readonly string[];
@@ -58,7 +60,7 @@ export interface TipItem {
   readonly isFormerChapter?: boolean;
 }
 
-export const isPrivateItem = ({ record }: TipItem): boolean => record?.isPrivate === true;
+export const isPrivateItem = ({ isPrivate, record }: TipItem): boolean => (isPrivate ?? record?.isPrivate) === true;
 
 /** Turns a record's location into a string that can be looked up in a `Map`. */
 export const formatLocation = ({ path, key }: RecordLocation): string => `${path}\n${key}`;

@@ -42,8 +42,29 @@ const GATE_EDITS = {
 
 const PRIVATE_PAGES = ['test/unit/hub/mirror/private-pages.test.ts'];
 const UNPUBLISHED_WORK = ['test/integration/cli/mirrors/unpublished-work.test.ts'];
+const PRIVATE_FILES = ['test/integration/cli/sharing/private-files.test.ts'];
 
 export const mirrorPassMutants = [
+  {
+    name: 'private pages: a mirror publishes a private entry file',
+    tests: PRIVATE_PAGES,
+    edits: [['readTipEntries', 'fileEntries.length > 0', 'false']],
+  },
+  {
+    name: 'private pages: a bulk share takes private entries',
+    tests: PRIVATE_FILES,
+    edits: [['compareEntries', 'privateFile !== undefined', 'false']],
+  },
+  {
+    name: 'private pages: the CI job retires a file with its private text',
+    tests: PRIVATE_FILES,
+    edits: [['MergePlanner.planRemoval', 'await this.isPrivateEdit(item, lastCommit)', 'false']],
+  },
+  {
+    name: 'private pages: the CI job shares a private rule',
+    tests: PRIVATE_FILES,
+    edits: [['planMergedRules', 'privateFile !== undefined', 'false']],
+  },
   {
     name: 'private pages: a mirror publishes a private ADR',
     tests: PRIVATE_PAGES,
@@ -62,7 +83,7 @@ export const mirrorPassMutants = [
   {
     name: 'private pages: a user shares a private ADR',
     tests: UNPUBLISHED_WORK,
-    edits: [['toSendingStep', 'problem !== undefined', 'false']],
+    edits: [['toSendingStep', 'isPrivate(item)', 'false']],
   },
   {
     name: 'private pages: a draft ADR is current',

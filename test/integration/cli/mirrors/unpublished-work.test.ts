@@ -90,4 +90,18 @@ story('work that a mirror must not publish as current', () => {
       ['Road: current', 'Use Kafka: current', 'Use Postgres: current', 'Use Rust: current'],
     );
   });
+
+  it('takes back an entry file and a rule that become private', async () => {
+    const files = {
+      '.context/entries/learnings/pay.md': '## [2026-01-02] Pay is low\n\nPeople leave.\n',
+      '.context/rules/pay.md': '# Never print pay\n',
+    };
+    const countShown = async (): Promise<number> => (await list('--all')).filter((row) => /pay/i.test(row)).length;
+    for (const [file, text] of Object.entries(files)) write(file, text);
+    await repository.merge(hub, clone);
+    assert.equal(await countShown(), 2);
+    for (const [file, text] of Object.entries(files)) write(file, PRIVATE + text);
+    await repository.merge(hub, clone);
+    assert.equal(await countShown(), 0);
+  });
 });

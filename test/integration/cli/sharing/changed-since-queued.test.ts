@@ -47,6 +47,10 @@ const ROWS: Readonly<Record<string, Row>> = {
     change: (ada) => fs.rmSync(ada.file('LEARNINGS.md')),
     isHeld: true,
   },
+  'an edit whose file became private': {
+    change: (ada) => edit(ada, 'DECISIONS.md', '#', '---\nprivate: true\n---\n#'),
+    isHeld: true,
+  },
   'a rule that was edited': {
     prepare: addRule,
     change: (ada) => edit(ada, 'rules/vendor.md', 'walrus', 'twice'),

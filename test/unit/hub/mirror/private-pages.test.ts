@@ -1,4 +1,4 @@
-/** A mirror publishes no page that is marked private, whether it is an ADR or a guide. */
+/** A mirror publishes no page that is marked private, whether it is an ADR, a guide, an entry file or a rule. */
 
 import assert from 'node:assert/strict';
 import { listRecordContents } from '../../../../core/documents/records/content';
@@ -18,7 +18,20 @@ const MARKS = [
   '---\nvisibility: confidential\n---\n',
   '---\npublished: false\n---\n',
   '---\ntags: a: b\nprivate:true\n---\n',
+  '---\nclassification: strictly confidential\n---\n',
+  '---\ndata_classification: C4 - Restricted (board)\n---\n',
+  '---\ntags: [pay, Confidential]\n---\n',
 ];
+const TOPICS = [
+  'tags: [private, restricted, secret, confidential-computing]',
+  'classification: non-confidential',
+  'sensitivity: unrestricted',
+  'status: private beta',
+];
+const ENTRY = '.context/entries/decisions/berlin.md';
+const ENTRY_TEXT = '## [2026-01-02] Close Berlin\n\nThe office costs too much.\n';
+const RULE = '.context/rules/berlin.md';
+const RULE_TEXT = '# Never mention Berlin\n\nThe office closes.\n';
 
 describe('a private page in a mirror', () => {
   after(removeTempDirs);
@@ -65,6 +78,47 @@ describe('a private page in a mirror', () => {
       const { versions, privateIds } = await mirror.pass(files);
       const berlin = mirror.log.find(({ content }) => content.includes('Berlin'));
       assert.deepEqual([versions, privateIds], [[], [berlin?.id]]);
+    });
+  }
+
+  it('is published if it is only about private things', async () => {
+    const files = TOPICS.map((field, index) => [
+      `docs/adr/001${index}-a.md`,
+      `---\n${field}\n---\n${formatAdr(field)}`,
+    ]);
+    const { found } = await new Mirror(Object.fromEntries(files) as Record<string, string>).pass();
+    assert.equal(found.records, TOPICS.length);
+  });
+
+  it('is left out for the same marks and folders, as an entry file or a rule', async () => {
+    const files: Record<string, string> = {
+      '.context/entries/decisions/2026-01-02-private-123456.md': '## [2026-01-02] Private\n\nFields are private.\n',
+      '.context/entries/decisions/private/berlin.md': ENTRY_TEXT,
+      '.context/TASKS.md': `${MARKS[0]}# Tasks\n\n- [ ] Tell Berlin\n`,
+      '.context/rules/private/berlin.md': RULE_TEXT,
+      '.context/rules/pay.md': `${MARKS[0]}${RULE_TEXT}`,
+      '.context/rules.yml': 'folders:\n  - hr/rules\n',
+      'hr/rules/dates.md': '# Use UTC\n',
+    };
+    for (const [index, mark] of MARKS.entries())
+      files[`.context/entries/learnings/${index}.md`] = `${mark}## [2026-01-02] Lesson ${index}\n\nNobody may know.\n`;
+    const { versions, found, notes } = await new Mirror(files).pass();
+    assert.deepEqual(listTitles(versions).sort(), ['Private', 'Use UTC']);
+    assert.deepEqual(found, { entries: 1, records: 0, rules: 1 });
+    assert.equal(notes.filter(({ message }) => message.includes('private')).length, MARKS.length + 4);
+  });
+
+  for (const [change, files] of Object.entries({
+    'an entry file gets a mark': { [ENTRY]: `${MARKS[0]}${ENTRY_TEXT}` },
+    'an entry file moves': { [ENTRY]: undefined, '.context/entries/decisions/private/berlin.md': ENTRY_TEXT },
+    'a rule gets a mark': { [RULE]: `${MARKS[0]}${RULE_TEXT}` },
+    'a rule moves': { [RULE]: undefined, '.context/rules/private/berlin.md': RULE_TEXT },
+  })) {
+    it(`is hidden when ${change}`, async () => {
+      const mirror = new Mirror(ENTRY in files ? { [ENTRY]: ENTRY_TEXT } : { [RULE]: RULE_TEXT });
+      await mirror.pass();
+      const { versions, privateIds } = await mirror.pass(files);
+      assert.deepEqual([versions, privateIds], [[], [mirror.log[0]?.id]]);
     });
   }
 
