@@ -22,6 +22,7 @@ import {
   type ProofInput,
 } from '../../hub/cluster/peers/handshake';
 import { PeerLink } from '../../hub/cluster/peers/peer-link';
+import { COMMAND_VERSION } from '../../hub/state/commands';
 import { makeAuthority, makePair, TEST_KEY } from '../support/certificates';
 import { startCluster, type ClusterNode, type TestCluster } from '../support/cluster-processes';
 import { hubCommand, readJson } from '../support/hub-log';
@@ -71,7 +72,7 @@ describe('cluster peer authentication', () => {
     const dialNonce = createNonce();
     const identity = of.identity ?? other;
     const mac = computeProof(key, { side: 'dial', channel: 'bulk', dialNonce, identity, ...of });
-    return { nonce: of.dialNonce ?? dialNonce, identity, mac };
+    return { nonce: of.dialNonce ?? dialNonce, identity, mac, commandVersion: COMMAND_VERSION };
   };
 
   /**

@@ -168,10 +168,11 @@ describe('semantic search without a model', () => {
       const { stderr } = succeeded(await run('start', '--daemon', ...args));
       const { stdout: status } = await run('status');
       succeeded(await run('stop'));
-      const { options } = JSON.parse(fs.readFileSync(path.join(dataDir, 'hub.start.json'), 'utf8')) as {
-        options: object;
-      };
-      return { stderr, status, flags: Object.keys(options).sort() };
+      const flags = ['hub.start.json', 'protections.json'].flatMap((name) => {
+        const { options } = JSON.parse(fs.readFileSync(path.join(dataDir, name), 'utf8')) as { options: object };
+        return Object.keys(options);
+      });
+      return { stderr, status, flags: flags.sort() };
     };
     const allFlags = ['--approve-registrations', '--port', '--semantic-model', '--semantic-search'];
     await startAndStop('--port', '0', '--approve-registrations');
