@@ -7,6 +7,7 @@ import type http from 'node:http';
 import https from 'node:https';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
+import { readHubFile } from '../../core/machine/local-hub/hub-file';
 import { makeAuthority, makePair, type Pair } from '../support/certificates';
 import { hasHaproxy, startHaproxy } from '../support/haproxy';
 import { type HubProcess, registerClient, startHub } from '../support/hub-process';
@@ -151,7 +152,7 @@ function describeDeployment(proxy: Proxy, usesTls: boolean): void {
   });
 
   it('serves /mcp', async () => {
-    const { token } = await registerClient(hub, 'agent');
+    const { token } = await registerClient(hub, 'agent', undefined, readHubFile(hub.dataDir)?.control_token);
     const headers = {
       authorization: `Bearer ${token}`,
       accept: 'application/json, text/event-stream',

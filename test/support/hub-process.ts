@@ -95,10 +95,11 @@ export async function registerClient(
   hub: Pick<HubProcess, 'address' | 'adminToken'>,
   project: string,
   client = 'tester@here',
+  control_token?: string,
 ): Promise<RegisteredClient> {
   const session = await openSession({ address: hub.address, token: hub.adminToken });
   try {
-    const { client_id: clientId, ...registered } = await session.register(project, { client });
+    const { client_id: clientId, ...registered } = await session.register(project, { client, control_token });
     return { ...registered, clientId, token: withTrust(registered.token, splitTrust(hub.adminToken).trust ?? '') };
   } finally {
     await session.close();
