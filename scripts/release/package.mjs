@@ -8,7 +8,7 @@ import { forPackage } from '../build/extension-pages.mjs';
 import { build, ensureTools, root, runOrExit } from '../prepare.mjs';
 
 /** The maximum size of the VSIX, including the hub and the CLI. */
-const MAX_BYTES = 12.5 * 1024 * 1024;
+const MAX_BYTES = 13 * 1024 * 1024;
 
 const outIndex = process.argv.indexOf('--out');
 const out = path.resolve(

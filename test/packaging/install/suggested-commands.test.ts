@@ -30,6 +30,7 @@ const ELSEWHERE: readonly (readonly [why: string, commands: RegExp])[] = [
     'names an entry, person, file or node of an example',
     /\d{2}|[A-Z]{2}|ada|lena|mallory|helper|reviewer|shop|billing|jobs\.md|\.csv|\.ts|\/mnt/,
   ],
+  ['is for a new project', /^init --one-file-per-type$/],
   ['is run by Git', /^merge-file$/],
   ['needs a terminal', / --edit$/],
   ['is for a cluster', /^hub peer/],

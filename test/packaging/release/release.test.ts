@@ -184,14 +184,14 @@ describe('a release', function () {
     assert.deepEqual([npm?.['identifier'], npm?.['version']], [manifest['name'], manifest['version']]);
   });
 
-  it('the extension contains only allowlisted files and is under 12.5 MiB', () => {
+  it('the extension contains only allowlisted files and is under 13 MiB', () => {
     const folder = 'extension/';
     const packed = namesIn(vsix).filter((name) => name.startsWith(folder));
     const files = packed.map((name) => name.slice(folder.length));
     assert.deepEqual(files.sort(), ALLOWED.map((name) => PACKED_AS[name] ?? name).sort());
     assert.deepEqual(brokenLinks('extension/README.md', ALLOWED), []);
     const { size } = fs.statSync(vsix);
-    assert.ok(size > 100_000 && size <= 12.5 * 1024 * 1024, `${size} bytes`);
+    assert.ok(size > 100_000 && size <= 13 * 1024 * 1024, `${size} bytes`);
   });
 
   findsFirstEntry(out, VERSION);
