@@ -135,7 +135,7 @@ export class CatalogSource {
     return { files, states, indexes: recordIndex ? [index, recordIndex] : [index] };
   });
 
-  private findFolder(): HubFolder | undefined {
+  findFolder(): HubFolder | undefined {
     const { paths, env, askGit = askAfresh } = this.options;
     const folder = findHubFolder(paths, env);
     return folder && { ...folder, askGit };

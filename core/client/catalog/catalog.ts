@@ -70,7 +70,6 @@ import { findStaleCopies } from '../project/stale-copies';
 import { readShareStates, type ShareStates } from '../share-states/indexed-states';
 import { listProjectNames } from '../state/connected-projects';
 import type { Connection } from '../state/connection-file';
-import { findHubFolder } from '../state/hub-folder';
 import { type AnswerOptions, answerQuery } from './answer-query';
 import { CatalogSource, type CatalogOptions } from './catalog-source';
 import type { CheckoutGuides } from './checkout-guides';
@@ -378,7 +377,7 @@ export class Catalog {
 
   /** Lists how each entry in the files, and each that is missing from them, relates to its shared versions. */
   async listShareStates(): Promise<ShareStates> {
-    const folder = findHubFolder(this.paths, this.options.env);
+    const folder = this.source.findFolder();
     if (folder === undefined) return { settledEntries: [], items: [] };
     const { entries } = await this.source.loadIndex();
     return readShareStates(folder, this.project, sortInFileOrder(entries, this.paths));

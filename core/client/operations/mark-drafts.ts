@@ -77,7 +77,7 @@ async function findDraftBranch({
     return { branch: toDraftName(branch), warning };
 
   // If a clone fetches every branch and has no default one, its repository may really have only this one.
-  const remote = await askGit(findPartlyFetchedRemote, root);
+  const remote = await findPartlyFetchedRemote(root, askGit);
   if (remote === undefined) return { warning };
   return { branch: toDraftName(branch), warning: warning ?? describeSingleBranchClone(remote) };
 }

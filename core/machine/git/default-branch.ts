@@ -52,9 +52,9 @@ export async function listMainRemoteUrls(cwd: string, askGit: AskGit = askAfresh
 }
 
 /** Finds the main remote, if the clone fetches only some of its branches. */
-export async function findPartlyFetchedRemote(cwd: string): Promise<string | undefined> {
-  const remote = await findMainRemote(cwd);
-  const refspecs = remote === undefined ? [] : await listFetchRefspecs(cwd, remote);
+export async function findPartlyFetchedRemote(cwd: string, askGit: AskGit): Promise<string | undefined> {
+  const remote = await askGit(findMainRemote, cwd);
+  const refspecs = remote === undefined ? [] : await askGit(listFetchRefspecs, cwd, remote);
   const fetchesAll =
     refspecs.length === 0 || refspecs.some((refspec) => refspec.includes('refs/heads/*') || refspec.includes('refs/*'));
   return fetchesAll ? undefined : remote;
@@ -96,7 +96,7 @@ export async function findDefaultBranch(cwd: string, askGit: AskGit = askAfresh)
   const branch = await chooseBranch(cwd, facts, settingName, askGit);
   if (branch === undefined || settingName !== undefined || !isGuess(branch, facts)) return branch;
   // A clone of just the default branch has the remote's HEAD. In a clone of just `develop`, that name proves nothing.
-  return (await askGit(findPartlyFetchedRemote, cwd)) === undefined ? branch : undefined;
+  return (await findPartlyFetchedRemote(cwd, askGit)) === undefined ? branch : undefined;
 }
 
 /** Whether a branch was chosen only for lack of a better one, in a repository that has a remote. */
