@@ -21,6 +21,7 @@ import { nodeDisk } from '../data-dir/disk';
 import { GUIDE_HOLDS } from '../data-dir/guide-holds';
 import { readListFile, writeListFile } from '../data-dir/list-file';
 import { findGuideMark, parseGuidePath } from '../engine/guide-selection';
+import { HiddenEntries } from '../engine/hidden-entries';
 import type { LogEngine } from '../engine/log-engine';
 import { ANY_PROJECT, markEntries, OPERATOR } from '../engine/mark-entries';
 import { getGuideFolder } from '../guides/guide-store';
@@ -29,7 +30,7 @@ import { applyGuideMark } from '../state/guide-holds';
 import { addHubCommand, type HubCommandContext, CommandRun } from './command-helpers';
 import { requestHub, type HubFlags, addRemoteFlags } from './hub-request';
 
-type MarkFlags = HubFlags<'in' | 'reason' | 'project' | 'person' | 'since'>;
+type MarkFlags = HubFlags<'in' | 'reason' | 'project' | 'person' | 'since', 'allVersions'>;
 
 /**
  * Parses a period (`7d`), a date or a timestamp.
@@ -96,7 +97,7 @@ export const requestMark = (run: CommandRun<HubFlags>, request: MarkRequest): Pr
 /** Redacts directly in the data directory of a stopped hub, or in a backup. */
 async function redactInFolder(engine: LogEngine, dataDir: string, request: MarkRequest): Promise<MarkReport> {
   const guideMark = await findGuideMark(engine, request);
-  if (guideMark === undefined) return markEntries(engine, new Set(), request, OPERATOR);
+  if (guideMark === undefined) return markEntries(engine, await HiddenEntries.follow(engine), request, OPERATOR);
   const { project, path } = guideMark;
   if (engine.clients.findMirror(project) === undefined)
     throw new HubError('invalid', `${escapeLine(project)} isn't mirrored, so it has no guides. Write PROJECT/PATH.`);
@@ -125,6 +126,12 @@ function describeOtherNotes(notes: MarkReport['other_notes'] = [], omittedCount 
   const rest = omittedCount === 0 ? '' : `  and ${omittedCount} more\n`;
   const heading = `The entry's other notes keep their text, even those that "ctx show" doesn't list. Redact any that may repeat it:`;
   return `${heading}\n${lines.join('')}${rest}`;
+}
+
+function describeStillHidden(count: number | undefined): string {
+  if (count === undefined) return '';
+  const subject = pluralize(count, 'earlier version stays', 'earlier versions stay');
+  return `${subject} hidden. To show the whole history, add --all-versions.\n`;
 }
 
 const PAST_TENSE = { redacted: 'Redacted', hidden: 'Hid', shown: 'Unhid' } as const;
@@ -179,20 +186,22 @@ function describeResult(
   const [firstEntry] = isNumberOrBareId ? entries : [];
   const entryLabel = firstEntry === undefined ? '' : ` (${escapeLine(entryKey(firstEntry))})`;
   const marked = `${pluralize(count, 'entry', 'entries')}${entryLabel}${noteLabel}${guideLabel}`;
-  return `${PAST_TENSE[mark]} ${marked}.\n${repeatNotice}${notices}`;
+  return `${PAST_TENSE[mark]} ${marked}.\n${describeStillHidden(report.still_hidden)}${repeatNotice}${notices}`;
 }
 
 /** Picks the fields that `--json` prints. */
 function toJson(mark: Mark, report: MarkReport) {
   const { count, entries, copies, repeats, guides, warning, notes, remaining_notes, other_notes, omitted_notes } =
     report;
-  return { mark, count, entries, copies, repeats, guides, warning, notes, remaining_notes, other_notes, omitted_notes };
+  const noteFields = { notes, remaining_notes, other_notes, omitted_notes };
+  return { mark, count, entries, still_hidden: report.still_hidden, copies, repeats, guides, warning, ...noteFields };
 }
 
 const createMarkAction =
   (mark: Mark) =>
   async (run: CommandRun<MarkFlags>, entryRef: string | undefined): Promise<void> => {
-    const request = { mark, reason: run.flags.reason ?? '', of: parseSelection(entryRef, run.flags) };
+    const { reason = '', allVersions } = run.flags;
+    const request = { mark, reason, of: parseSelection(entryRef, run.flags), all_versions: allVersions };
     const report = await applyMark(run, request);
 
     const { warning, guides } = report;
@@ -206,9 +215,9 @@ const createMarkAction =
   };
 
 const HIDE_HELP = `
-Hides every version of the matching entries. Clients delete their copies, and
-the hub stops serving the entries until you unhide them. It also takes a
-mirrored guide's path, and --project alone hides all of a project's guides.
+Hides the matching entries, with all their later versions, until you unhide
+them. Clients delete their copies. It also takes a mirrored guide's path, and
+--project alone hides all of a project's guides.
 
 Examples:
   $ ctx hub hide 12
@@ -217,7 +226,13 @@ Examples:
   $ ctx hub hide --project shop --since 7d
   $ ctx hub hide --person mallory`;
 
-const UNHIDE_HELP = '\nExample:\n  $ ctx hub unhide shop/0198a2c4';
+const UNHIDE_HELP = `
+If an entry was edited after you hid it, readers get only its newest version, so
+that its history doesn't show the hidden text.
+
+Examples:
+  $ ctx hub unhide shop/0198a2c4
+  $ ctx hub unhide shop/0198a2c4 --all-versions`;
 
 const REDACT_HELP = `
 Erases the text of every version of an entry, regardless of its author. This
@@ -245,10 +260,12 @@ export function addMarkCommands(hub: Command, context: HubCommandContext): void 
     // The original name of `unhide`, which still works.
     ['show', 'shown', 'Make hidden entries visible again', UNHIDE_HELP],
   ] as const) {
-    addRemoteFlags(addHubCommand(hub, context, `${name} [entry]`, summary, help, createMarkAction(mark)))
+    const command = addHubCommand(hub, context, `${name} [entry]`, summary, help, createMarkAction(mark));
+    addRemoteFlags(command)
       .option('--project <name>', 'Select entries from this project')
       .option('--person <name>', 'Select entries written by this user or client')
       .option('--since <time>', 'Only entries received since this time, such as 2026-01-31 or 7d')
       .option('--reason <text>', 'Reason for this action');
+    if (mark === 'shown') command.option('--all-versions', 'Also unhide the versions before the newest one');
   }
 }

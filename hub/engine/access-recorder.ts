@@ -28,7 +28,10 @@ import type { LogEngine } from './log-engine';
 function writeMarks({ hubId: hub }: LogEngine, audit: AuditLog, lines: readonly LogLine[]): void {
   for (const line of lines) {
     const mark = toMarkRecord(line);
-    if (mark !== undefined) audit.record(MARK_STATE, [{ hub, ...mark, ids: mark.ids.join(' ') }]);
+    if (mark === undefined) continue;
+    const { ids, parents, ...fields } = mark;
+    const lists = { ids: ids.join(' '), ...(parents && { parents: parents.join(' ') }) };
+    audit.record(MARK_STATE, [{ hub, ...fields, ...lists }]);
   }
 }
 

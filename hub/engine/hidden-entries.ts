@@ -8,10 +8,11 @@
 
 import { HubError } from '../../core/base/errors';
 import { HOUR_MS } from '../../core/base/units';
-import { isNoteKind, entryKey, type StampedEntry } from '../../core/model/entry/entry';
+import { isNoteKind, entryKey, isEntryType, type StampedEntry } from '../../core/model/entry/entry';
 import type { VersionName } from '../../core/model/lifecycle/lifecycle';
-import { type LogLine, parseMark, parseStoredEntry } from '../store/log-reader';
-import { REAPPLIED_REASON } from '../store/mark-record';
+import { type LogLine, parseLineTail, parseMark, parseStoredEntry } from '../store/log-reader';
+import { type MarkRecord, REAPPLIED_REASON, summarizeMark } from '../store/mark-record';
+import { applyHideMark, type Hide, toLaterHide } from './hides';
 import type { LogEngine } from './log-engine';
 
 /**
@@ -32,14 +33,19 @@ export class HiddenEntries {
   private readonly noteSequences = new Map<string, number[]>();
   /** The version that each reply is on, by the reply's sequence number, until the reply is erased. */
   private readonly repliedVersions = new Map<number, VersionName>();
-  /** The hidden entries that a restore has lost, and that have no mark of their own yet. See `lost-entries.ts`. */
+  private readonly hidesByKey = new Map<string, Hide>();
+  /** Every version that was ever hidden, by entry key. */
+  readonly hides: ReadonlyMap<string, Hide> = this.hidesByKey;
+  /** The hidden versions that were marked before they arrived, and that have no mark with their ID yet. */
   private readonly awaitedEntries = new Map<string, VersionName>();
-  private readonly arrivedEntries = new Map<string, Pick<LogLine, 'origin' | 'type' | 'id'>>();
+  private readonly arrivedEntries = new Map<string, Hide>();
+  private readonly arrivedSequences = new Map<string, number>();
+  /** The hidden versions whose mark has `parents`. After any other mark, the log may have versions that readers got. */
+  private readonly coveringKeys = new Set<string>();
+  private readonly coveredProjects = new Set<string>();
   private readonly markedProjects = new Set<string>();
   /** Redaction times in milliseconds, by entry key. */
   private readonly redactedAt = new Map<string, number>();
-  /** The times of the hides that are in effect, in milliseconds, by entry key. */
-  private readonly hiddenAt = new Map<string, number>();
   /** The keys of the entries that a restore has redacted again. */
   private readonly reappliedKeys = new Set<string>();
   /**
@@ -70,7 +76,7 @@ export class HiddenEntries {
   }
 
   /**
-   * Rejects a new version that was written before the previous version was redacted or hidden, because both versions
+   * Rejects a new version that was written before the previous version was redacted, because both versions
    * may have the same text.
    * @throws HubError `invalid`
    */
@@ -78,15 +84,13 @@ export class HiddenEntries {
     // Allow an entry that is already redacted or hidden. No reader gets it, so resending it can't restore the text.
     if (supersedes === undefined || this.isWithheld({ origin, id })) return;
     const previousKey = entryKey({ origin, id: supersedes });
-    const markedAtMs =
-      this.redactedAt.get(previousKey) ?? this.hiddenAt.get(previousKey) ?? this.rejectedVersions.get(previousKey);
+    const markedAtMs = this.redactedAt.get(previousKey) ?? this.rejectedVersions.get(previousKey);
     if (markedAtMs === undefined || Date.parse(timestamp) > markedAtMs) return;
     if (this.rejectedVersions.size >= MAX_REJECTED_VERSIONS) this.rejectedVersions.clear();
     this.rejectedVersions.set(entryKey({ origin, id }), markedAtMs);
-    const verb = this.hiddenAt.has(previousKey) && !this.redactedAt.has(previousKey) ? 'hidden' : 'retracted';
     const problem = this.reappliedKeys.has(previousKey)
       ? `The hub was restored from a backup, and can't rule out that entry ${id} repeats retracted text.`
-      : `Entry ${id} was written before its previous version ${supersedes} was ${verb}.`;
+      : `Entry ${id} was written before its previous version ${supersedes} was retracted.`;
     throw new HubError('invalid', `${problem} Check that it contains no secrets, then share it again.`);
   }
 
@@ -96,7 +100,7 @@ export class HiddenEntries {
 
   /** Whether an entry is redacted or hidden, even if it is still awaited. */
   isWithheld(entry: Pick<StampedEntry, 'origin' | 'id'>): boolean {
-    return this.isRedacted(entry) || this.hiddenAt.has(entryKey(entry));
+    return this.isRedacted(entry) || this.hides.get(entryKey(entry))?.isHidden === true;
   }
 
   /** Whether any of a project's entries has ever been redacted or hidden. */
@@ -113,7 +117,7 @@ export class HiddenEntries {
   }
 
   /** Lists the awaited entries that have arrived. */
-  listArrived(): Pick<LogLine, 'origin' | 'type' | 'id'>[] {
+  listArrived(): Hide[] {
     return [...this.arrivedEntries.values()];
   }
 
@@ -143,21 +147,72 @@ export class HiddenEntries {
   private applyMarks(lines: readonly LogLine[]): void {
     for (const line of lines) {
       if (line.type === 'mark') this.applyMark(line);
-      else if (this.awaitedEntries.size > 0) this.withholdIfAwaited(line);
+      else this.applyVersion(line);
     }
   }
 
-  private withholdIfAwaited({ origin, type, id, sequence }: LogLine): void {
-    const key = entryKey({ origin, id });
-    if (!this.awaitedEntries.has(key)) return;
-    this.arrivedEntries.set(key, { origin, type, id });
+  private applyVersion(line: LogLine): void {
+    if (this.coveredProjects.size > 0 && this.coveredProjects.has(line.origin)) this.awaitIfOvertaken(line);
+    if (this.awaitedEntries.size > 0) this.withholdIfAwaited(line);
+  }
+
+  /** Covers a version that has no mark before it, because a node accepted it before that node had seen the hide. */
+  private awaitIfOvertaken(line: LogLine): void {
+    const { origin, type, id } = line;
+    const { supersedes, received_at } = parseLineTail(line);
+    const key = entryKey(line);
+    if (supersedes === undefined || !isEntryType(type) || this.hides.has(key)) return;
+    const parentKey = entryKey({ origin, id: supersedes });
+    const hide = this.hides.get(parentKey);
+    if (hide?.isHidden !== true || !this.coveringKeys.has(parentKey)) return;
+
+    this.hidesByKey.set(key, toLaterHide({ origin, type, id, supersedes }, hide, received_at));
+    this.coveringKeys.add(key);
+    this.awaitedEntries.set(key, { origin, id });
+  }
+
+  private withholdIfAwaited(line: LogLine): void {
+    const { type, sequence } = line;
+    const key = entryKey(line);
+    const hide = this.awaitedEntries.has(key) ? this.hides.get(key) : undefined;
+    if (hide === undefined || !isEntryType(type)) return;
+    this.arrivedEntries.set(key, { ...hide, type, supersedes: parseLineTail(line).supersedes });
+    this.arrivedSequences.set(key, sequence);
     this.hiddenKeys.add(key);
     this.hiddenSequences.add(sequence);
   }
 
+  private applyHide(mark: MarkRecord, awaited: readonly string[]): void {
+    const { kind, origin, ids, parents } = mark;
+    applyHideMark(this.hidesByKey, mark);
+    if (kind === 'hidden' && parents !== undefined) {
+      this.coveredProjects.add(origin);
+      for (const id of ids) this.coveringKeys.add(entryKey({ origin, id }));
+    }
+
+    for (const id of awaited) {
+      const key = entryKey({ origin, id });
+      // An erased version never arrives, and one that two nodes have accepted may be there already.
+      if (kind === 'hidden' && !this.hiddenKeys.has(key)) this.awaitedEntries.set(key, { origin, id });
+      if (kind === 'shown') this.stopAwaiting(key);
+    }
+  }
+
+  /** Also releases a version that arrived just before it was unhidden. Its mark then lacks its sequence number. */
+  private stopAwaiting(key: string): void {
+    const sequence = this.arrivedSequences.get(key);
+    if (sequence !== undefined && this.hides.get(key)?.isHidden === false && !this.redactedAt.has(key)) {
+      this.hiddenKeys.delete(key);
+      this.hiddenSequences.delete(sequence);
+    }
+    this.awaitedEntries.delete(key);
+    this.arrivedEntries.delete(key);
+    this.arrivedSequences.delete(key);
+  }
+
   private applyMark(line: LogLine): void {
-    const { kind, origin, ids, notes, awaited = [], sequences = [] } = parseMark(line);
-    for (const id of awaited) this.awaitedEntries.set(entryKey({ origin, id }), { origin, id });
+    const mark = parseMark(line);
+    const { kind, origin, ids, notes, awaited = [], sequences = [] } = mark;
     if (kind === 'reply') for (const id of ids) this.repliedVersions.set(line.sequence, { origin, id });
     if (notes !== undefined) for (const sequence of sequences) this.repliedVersions.delete(sequence);
 
@@ -168,17 +223,14 @@ export class HiddenEntries {
     }
 
     // Remember when entries were redacted or hidden. A mark with `notes` erases only notes, and no entry.
-    const { client, content, timestamp, received_at } = parseStoredEntry(line);
+    const storedMark = parseStoredEntry(line);
+    const { client, content, timestamp, received_at } = storedMark;
+    const record = summarizeMark(mark, storedMark);
+    if (record !== undefined) this.applyHide(record, awaited);
     const redactedAtMs = Date.parse(received_at);
     // A restore dates the marks that it repeats. See `redaction-times.ts`.
     const isReapplied = content === REAPPLIED_REASON;
     const countsFromMs = isReapplied ? Date.parse(timestamp) : redactedAtMs;
-    for (const key of [...keys, ...awaited.map((id) => entryKey({ origin, id }))]) {
-      // The mark for an awaited entry's arrival isn't a new hide.
-      const isArrival = this.hiddenAt.has(key) && this.awaitedEntries.has(key);
-      if (kind === 'hidden' && !isArrival) this.hiddenAt.set(key, countsFromMs);
-      if (kind === 'shown') this.hiddenAt.delete(key);
-    }
     if (kind === 'redacted' && notes === undefined) {
       for (const key of keys) {
         this.redactedAt.set(key, countsFromMs);
@@ -192,8 +244,7 @@ export class HiddenEntries {
     const withholds = kind === 'hidden' || kind === 'redacted';
     if (withholds && notes === undefined) this.markedProjects.add(origin);
     for (const key of keys) {
-      this.awaitedEntries.delete(key);
-      this.arrivedEntries.delete(key);
+      this.stopAwaiting(key);
       if (withholds) this.hiddenKeys.add(key);
       if (kind === 'shown' && !this.redactedAt.has(key)) this.hiddenKeys.delete(key);
     }

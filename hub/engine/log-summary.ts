@@ -53,14 +53,20 @@ export class LogSummary {
 
   /**
    * Returns the keys of the entry and all of its earlier and later versions.
+   * @param lostNeighbors further previous and next versions, by entry key
    * @throws HubError if the log cannot be read
    */
-  async findVersions(key: string): Promise<ReadonlySet<string>> {
+  async findVersions(
+    key: string,
+    lostNeighbors?: ReadonlyMap<string, readonly string[]>,
+  ): Promise<ReadonlySet<string>> {
     await this.catchUp();
     const versions = new Set([key]);
     // The set grows during this loop.
-    for (const version of versions)
+    for (const version of versions) {
       for (const neighbor of this.adjacentVersions.get(version) ?? []) versions.add(neighbor);
+      for (const neighbor of lostNeighbors?.get(version) ?? []) versions.add(neighbor);
+    }
     return versions;
   }
 

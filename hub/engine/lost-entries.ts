@@ -1,20 +1,17 @@
 /**
- * Keeps erased and hidden entries from returning after a restore has lost them. A hub can refuse only what it has, so a
- * placeholder takes each erased ID. A hidden entry is "awaited" instead: the hub accepts it, and withholds it on arrival.
+ * Keeps erased entries from returning after a restore has lost them. A hub can refuse only what it has, so a
+ * placeholder takes each erased ID.
  */
 
 import { randomUUID } from 'node:crypto';
-import { onHubError } from '../../core/base/errors';
-import { sha256Hex } from '../../core/machine/files/sha256';
-import { entryKey, type EntryName, isEntryType } from '../../core/model/entry/entry';
+import { type EntryName, isEntryType } from '../../core/model/entry/entry';
 import type { MarkReport } from '../../core/model/protocol/responses';
 import { parseStoredEntry } from '../store/log-reader';
 import { REAPPLIED_REASON } from '../store/mark-record';
 import { eraseNotesOf } from './erase-notes';
-import type { HiddenEntries } from './hidden-entries';
 import { executeCommand, type LogEngine } from './log-engine';
 import type { LogSummary } from './log-summary';
-import { type MarkAuthor, OPERATOR } from './mark-entries';
+import type { MarkAuthor } from './mark-entries';
 import { rememberLines } from './remember-lines';
 
 interface RepeatedRedaction {
@@ -31,31 +28,6 @@ export async function redactAgain(engine: LogEngine, redaction: RepeatedRedactio
   const stamp = { id: randomUUID(), origin, client, timestamp: countsFrom, content: REAPPLIED_REASON };
   const mark = { ...stamp, mark: { kind: 'redacted', origin, type, ids: [id] } } as const;
   await executeCommand(engine, { kind: 'mark', mark, ...(isLost && { takesIds: true }) }, 'marked');
-}
-
-export async function hideOnArrival(
-  engine: LogEngine,
-  { origin, type, id }: EntryName,
-  countsFrom: string,
-): Promise<void> {
-  const stamp = { id: randomUUID(), origin, client: OPERATOR.client, timestamp: countsFrom, content: REAPPLIED_REASON };
-  const mark = { ...stamp, mark: { kind: 'hidden', origin, type, ids: [], awaited: [id] } } as const;
-  await executeCommand(engine, { kind: 'mark', mark }, 'marked');
-}
-
-/**
- * Gives each awaited entry that has arrived an ordinary `hidden` mark, which mirrors understand.
- * `HiddenEntries` withholds the entry until then, so a failure can wait for the next commit.
- */
-export async function markArrivedEntries(engine: LogEngine, hiddenEntries: HiddenEntries): Promise<void> {
-  for (const { origin, type, id } of hiddenEntries.listArrived()) {
-    if (!isEntryType(type)) continue;
-    // Every node does this. With the same ID, the mark is stored once.
-    const markId = `hidden-${sha256Hex(entryKey({ origin, id })).slice(0, 32)}`;
-    const stamp = { id: markId, origin, client: OPERATOR.client, timestamp: new Date().toISOString() };
-    const mark = { ...stamp, content: REAPPLIED_REASON, mark: { kind: 'hidden', origin, type, ids: [id] } } as const;
-    await executeCommand(engine, { kind: 'mark', mark }, 'marked').catch(onHubError(() => undefined));
-  }
 }
 
 /** A client doesn't know when the hub took its retraction. An early time rejects no correction. */

@@ -14,6 +14,7 @@ import {
   changesFlag,
   checkContent,
   entryKey,
+  type EntryName,
   isEntryType,
   type Mark,
   normalizeContent,
@@ -34,6 +35,9 @@ import type { WithheldEntries } from '../store/import';
 import { type LogLine, readPages, StoredLine, parseLineTail, parseStoredEntry } from '../store/log-reader';
 import { REAPPLIED_REASON } from '../store/mark-record';
 import { eraseNote, eraseNotesOf, eraseWithEntry, listNotesWithText, type NoteEraser } from './erase-notes';
+import type { HiddenEntries } from './hidden-entries';
+import { addLaterVersions, type HideContext, listOutgrown, readEntries } from './hide-versions';
+import { appendHideMarks, toLaterTime } from './hides';
 import { executeCommand, type LogEngine } from './log-engine';
 import { LogSummary, type NoteLine } from './log-summary';
 import { rememberLines } from './remember-lines';
@@ -112,9 +116,7 @@ async function scanEntries(
   return entries;
 }
 
-interface MarkContext {
-  readonly engine: LogEngine;
-  readonly summary: LogSummary;
+interface MarkContext extends HideContext {
   readonly author: MarkAuthor;
 }
 
@@ -180,6 +182,12 @@ async function findSelectedNote(
   return origin === undefined || origin === note.entry.origin ? note : undefined;
 }
 
+/** Returns the ID of the rule with this name, or the text itself if it can't be one. */
+function toRuleId(text: string): string {
+  const name = text.toLowerCase().replace(RULE_ID_PREFIX, '');
+  return isRuleName(name) ? toRuleEntryId(name, sha256Hex) : text;
+}
+
 const readLabel = (line: LogLine): string | undefined =>
   parseRecordContent(parseStoredEntry(line).content)?.fields.get('Record');
 
@@ -206,8 +214,7 @@ async function findEntryById(context: MarkContext, origin: string | undefined, r
   if (digits !== undefined) return findEntryBySequence(context, origin, Number(digits));
 
   // 3. A rule's name.
-  const ruleName = id.toLowerCase().replace(RULE_ID_PREFIX, '');
-  const ruleId = isRuleName(ruleName) ? toRuleEntryId(ruleName, sha256Hex) : id;
+  const ruleId = toRuleId(id);
   const rule = origin === undefined ? undefined : await engine.find({ origin, id: ruleId });
   if (rule !== undefined) return rule;
 
@@ -282,17 +289,13 @@ async function proposeMark(
   await executeCommand(engine, { kind: 'mark', mark }, 'marked');
 }
 
-async function flagEntry(
-  context: MarkContext,
-  hiddenSequences: ReadonlySet<number>,
-  request: MarkRequest,
-): Promise<MarkReport> {
+async function flagEntry(context: MarkContext, request: MarkRequest): Promise<MarkReport> {
   const { engine, summary, author } = context;
   const { origin, type, id } = request.of;
   if (origin === undefined || type === undefined || id === undefined) {
     throw new HubError('invalid', `To mark an entry as ${request.mark}, specify its project, type and ID.`);
   }
-  await checkTakesNotes(context, hiddenSequences, { origin, type, id });
+  await checkTakesNotes(context, context.hiddenEntries.sequences, { origin, type, id });
 
   // Skip the mark if it repeats the entry's last one, so that a retried request adds nothing.
   const { client, content, mark } = (await summary.findLastMark(entryKey({ origin, id }))) ?? {};
@@ -358,44 +361,100 @@ function createNotAuthorError(versions: readonly SelectedEntry[], first: Selecte
  */
 export async function markEntries(
   engine: LogEngine,
-  hiddenSequences: ReadonlySet<number>,
+  hiddenEntries: HiddenEntries,
   request: MarkRequest,
   author: MarkAuthor,
   summary = new LogSummary(engine),
 ): Promise<MarkReport> {
   checkAuthorPermission(author, request);
   const { mark } = request;
-  const context = { engine, summary, author };
-  if (changesFlag(mark)) return flagEntry(context, hiddenSequences, request);
+  const context = { engine, summary, hiddenEntries, author };
+  if (changesFlag(mark)) return flagEntry(context, request);
+  if (mark !== 'redacted') return hideOrUnhide(context, request);
 
   // A redaction may name a note instead of an entry.
   const eraser = { engine, summary, client: author.client, content: getMarkContent(request) };
-  const note = mark === 'redacted' ? await findSelectedNote(context, request.of) : undefined;
+  const note = await findSelectedNote(context, request.of);
   if (note !== undefined) {
     const otherNotes = await listOtherNotes(context, note);
     await eraseNote(eraser, note);
     return { count: 0, entries: [], others: [], notes: 1, ...otherNotes };
   }
 
-  return markAllVersions(context, hiddenSequences, request, eraser);
+  return redactAllVersions(context, request, eraser);
 }
 
-/** Redacts, hides or unhides the selected entries, including versions that arrive in the meantime. */
-async function markAllVersions(
-  context: MarkContext,
-  hiddenSequences: ReadonlySet<number>,
-  request: MarkRequest,
-  eraser: NoteEraser,
-): Promise<MarkReport> {
+/** Finds the selected versions among those that were ever hidden, because a restore may have lost them. */
+function findMarkedVersions({ hiddenEntries, author }: MarkContext, selection: Selection): readonly EntryName[] {
+  const { origin, type, id, person, since } = selection;
+  if (person !== undefined || since !== undefined) return [];
+  const versions = [...hiddenEntries.hides.values()].filter(
+    (hide) => (origin ?? hide.origin) === hide.origin && (type ?? hide.type) === hide.type,
+  );
+  const readable = versions.filter((hide) => canRead(author.readFilter, hide));
+  if (id === undefined) return readable;
+
+  const typedId = id.replace(ANY_PROJECT, '');
+  const ruleId = toRuleId(typedId);
+  let matches = readable.filter((hide) => hide.id === typedId || hide.id === ruleId);
+  if (matches.length === 0 && typedId.length >= MIN_ID_PREFIX_LENGTH)
+    matches = readable.filter((hide) => hide.id.startsWith(typedId));
+  return matches.length === 1 ? matches : [];
+}
+
+/** Hides or unhides the selected versions, and all that follow them. */
+async function hideOrUnhide(context: MarkContext, request: MarkRequest): Promise<MarkReport> {
   const { engine, author } = context;
-  const { mark } = request;
+  const isHidden = request.mark === 'hidden';
+  const isOneEntry = request.of.id !== undefined;
+  const stamp = { client: author.client, content: getMarkContent(request) };
+  checkContent(stamp.content);
+
+  const found = await findEntries(context, request.of);
+  const selected = isOneEntry && found.length > 0 ? found : [...found, ...findMarkedVersions(context, request.of)];
+  if (selected.length === 0) throw createNoEntriesError(request.of);
+  const selectedKeys = new Set(selected.map(entryKey));
+
+  // The hub covers the versions that arrive after a hide. Another round covers those that arrive just before it.
+  let entries = await readEntries(context, selected);
+  const at = toLaterTime(new Date().toISOString(), entries.flat());
+  for (let round = 1; ; round++) {
+    const versions = entries
+      .flatMap((entry) => (isOneEntry ? entry : addLaterVersions(entry, selectedKeys)))
+      .filter((version) => selectedKeys.has(entryKey(version)) || canRead(author.readFilter, version));
+    const outgrown = new Set(isHidden || request.all_versions === true ? [] : entries.flatMap(listOutgrown));
+    const covered = versions.filter((version) => !outgrown.has(version));
+    const unmarked = covered.filter((version) => version.isHidden !== isHidden);
+
+    for (const version of isHidden && isOneEntry ? unmarked : []) {
+      const line = version.isAwaited ? undefined : await engine.find(version);
+      if (line !== undefined) author.beforeWithhold?.(parseStoredEntry(line));
+    }
+    const targets = unmarked.map((version) => ({ ...version, isHidden, at }));
+    await appendHideMarks(engine, targets, stamp);
+    if (isHidden && unmarked.length > 0 && round < MAX_ROUNDS) {
+      entries = await readEntries(context, selected);
+      continue;
+    }
+
+    const coveredKeys = new Set(covered.map(entryKey));
+    const listed = toMarkedEntries(found.filter((entry) => coveredKeys.has(entryKey(entry))));
+    const stillHidden = versions.length - covered.length;
+    return {
+      count: covered.length,
+      entries: listed,
+      others: [],
+      ...(stillHidden > 0 && { still_hidden: stillHidden }),
+    };
+  }
+}
+
+/** Redacts the selected entries, including versions that arrive in the meantime. */
+async function redactAllVersions(context: MarkContext, request: MarkRequest, eraser: NoteEraser): Promise<MarkReport> {
+  const { engine, author } = context;
   let selection = request.of;
   const markedSequences = new Set<number>();
-  const isMarked = ({ sequence, isRedacted }: SelectedEntry): boolean => {
-    if (isRedacted || markedSequences.has(sequence)) return true;
-    if (mark === 'redacted') return false;
-    return mark === 'hidden' ? hiddenSequences.has(sequence) : !hiddenSequences.has(sequence);
-  };
+  const isMarked = ({ sequence, isRedacted }: SelectedEntry): boolean => isRedacted || markedSequences.has(sequence);
   let hashWarning: string | undefined;
 
   // New versions may be shared while marking is in progress, so repeat until a round finds nothing left to mark. Limit
@@ -419,7 +478,6 @@ async function markAllVersions(
         entries: toMarkedEntries(permittedEntries),
         others: toMarkedEntries(entries.filter((entry) => !permitted.has(entry))),
       };
-      if (mark !== 'redacted') return report;
       const copies = toMarkedEntries(await findCopiesOnHub(context, entries));
       const { warning: noteWarning, ...noteReport } = await eraseNotesOf(eraser, permittedEntries);
       const warnings = [noteWarning, hashWarning].filter((text) => text !== undefined);
@@ -427,13 +485,10 @@ async function markAllVersions(
     }
 
     // Do what needs the text before it is gone, and then append the marks.
-    if (mark === 'redacted') {
-      author.beforeRedact?.(unmarkedEntries.length);
-      const role = author.ownership ? 'writer' : 'operator';
-      hashWarning = (await rememberLines(engine, unmarkedEntries, role)) ?? hashWarning;
-    }
-    const withholdsOneEntry = mark !== 'shown' && selection.id !== undefined;
-    if (withholdsOneEntry) {
+    author.beforeRedact?.(unmarkedEntries.length);
+    const role = author.ownership ? 'writer' : 'operator';
+    hashWarning = (await rememberLines(engine, unmarkedEntries, role)) ?? hashWarning;
+    if (selection.id !== undefined) {
       for (const entry of unmarkedEntries) {
         const line = await engine.find(entry);
         if (line !== undefined) author.beforeWithhold?.(parseStoredEntry(line));
@@ -455,7 +510,7 @@ function createNoEntriesError({ origin, id, person }: Selection): HubError {
 }
 
 /**
- * After a restore, reapplies the marks from the replaced log.
+ * After a restore, reapplies the erasures from the replaced log.
  * @param findTime returns the time from which an entry's redaction counts, by its key. The default is now.
  * @returns the number of marked entries
  */
@@ -472,21 +527,16 @@ export async function withholdAgain(
     content: REAPPLIED_REASON,
   };
 
-  let count = 0;
-  for (const mark of ['redacted', 'hidden'] as const) {
-    const unmarkedEntries = entries.filter((entry) => withheld.get(entryKey(entry)) === mark);
-    const request = { mark, reason: eraser.content, of: {} };
-    // Record the lines as a writer's, because a writer may have erased them. Only an operator's lines hold back rules.
-    if (mark === 'redacted') await rememberLines(engine, unmarkedEntries, 'writer');
-    for (const [time, datedEntries] of groupBy(unmarkedEntries, (entry) => findTime(entryKey(entry)))) {
-      for (const target of groupIntoMarks(datedEntries)) await proposeMark(engine, request, OPERATOR, target, time);
-    }
-    if (mark === 'redacted')
-      await eraseWithEntry(eraser, await listNotesWithText(eraser.summary, unmarkedEntries.map(entryKey)));
-    count += unmarkedEntries.length;
+  const unmarkedEntries = entries.filter((entry) => withheld.get(entryKey(entry)) === 'redacted');
+  const request = { mark: 'redacted', reason: eraser.content, of: {} } as const;
+  // Record the lines as a writer's, because a writer may have erased them. Only an operator's lines hold back rules.
+  await rememberLines(engine, unmarkedEntries, 'writer');
+  for (const [time, datedEntries] of groupBy(unmarkedEntries, (entry) => findTime(entryKey(entry)))) {
+    for (const target of groupIntoMarks(datedEntries)) await proposeMark(engine, request, OPERATOR, target, time);
   }
+  await eraseWithEntry(eraser, await listNotesWithText(eraser.summary, unmarkedEntries.map(entryKey)));
 
   for (const note of await eraser.summary.findNotes())
     if (withheld.get(entryKey(note)) === 'erased_note') await eraseNote(eraser, note);
-  return count;
+  return unmarkedEntries.length;
 }

@@ -16,6 +16,7 @@ import { executeCommand, type LogEngine } from './log-engine';
  * Proposes a batch.
  * @param stamp stamps each entry, and can reject it
  * @param epoch the epoch of the mirror that publishes, which must still be current when the batch is applied
+ * @param beforePropose called with the entries that passed
  * @returns one result per entry
  * @throws HubError if the whole batch fails
  */
@@ -24,6 +25,7 @@ export async function proposeEntries<T extends PublishedEntry>(
   entries: readonly T[],
   stamp: (entry: T) => AcceptedEntry,
   epoch?: string,
+  beforePropose?: (entries: readonly AcceptedEntry[]) => Promise<void>,
 ): Promise<readonly EntryResult[]> {
   const acceptedEntries: AcceptedEntry[] = [];
   const rejections = new Map<T, EntryResult>();
@@ -37,6 +39,7 @@ export async function proposeEntries<T extends PublishedEntry>(
     }
   }
 
+  await beforePropose?.(acceptedEntries);
   const results =
     acceptedEntries.length > 0
       ? (await executeCommand(engine, { kind: 'publish', entries: acceptedEntries, epoch }, 'published')).entries

@@ -16,10 +16,12 @@ import { type MarkRecord, REAPPLIED_REASON, toMarkRecord } from '../store/mark-r
 import { type AuditHistory, getTextField } from '../store/replay/audit-history';
 import type { RedoItem } from '../store/replay/redo';
 import { HiddenEntries } from './hidden-entries';
+import { applyHideMark, type Hide } from './hides';
 import type { LogEngine } from './log-engine';
-import { hideOnArrival, redactAgain } from './lost-entries';
+import { redactAgain } from './lost-entries';
 import { markEntries, OPERATOR, withholdAgain } from './mark-entries';
-import { describeMarkedEntries, indexLastHides, type MarkedBefore } from './redaction-times';
+import { describeRedactedEntries, type MarkedBefore, readReplacedMarks } from './redaction-times';
+import { replayHides } from './replay-hides';
 
 const markRequestSchema = z.object(markRequestFields);
 const recordSchema = z.object({
@@ -33,27 +35,35 @@ const recordSchema = z.object({
   type: z.enum(ENTRY_TYPES).exactOptional(),
   counts_from: z.string().exactOptional(),
   ids: z.string().transform((ids) => ids.split(' ')),
+  parents: z
+    .string()
+    .transform((ids) => ids.split(' '))
+    .exactOptional(),
 });
 
 const COMMANDS = { redacted: 'redact', hidden: 'hide' } as const;
 
-/** Applies the marks in order, and returns what is withheld at the end. */
-function foldMarks(marks: readonly MarkRecord[]): WithheldEntries {
+function sortMarks(marks: readonly MarkRecord[]): readonly MarkRecord[] {
   const uniqueMarks = [...new Map(marks.map((mark) => [mark.id, mark])).values()];
   // Sort by time. Sequence numbers are reused after a restore, so they serve only as a tiebreaker.
-  uniqueMarks.sort((a, b) => Date.parse(a.received_at) - Date.parse(b.received_at) || a.sequence - b.sequence);
+  return uniqueMarks.sort((a, b) => Date.parse(a.received_at) - Date.parse(b.received_at) || a.sequence - b.sequence);
+}
 
-  const withheld = new Map<string, 'redacted' | 'hidden' | 'erased_note'>();
-  for (const { kind, origin, ids } of uniqueMarks) {
-    const keys = kind === 'erased_note' ? ids : ids.map((id) => entryKey({ origin, id }));
-    for (const key of keys) {
-      // A redaction is final.
-      if (withheld.get(key) === 'redacted') continue;
-      if (kind === 'shown') withheld.delete(key);
-      else withheld.set(key, kind);
-    }
+/** Returns the entries and notes that the marks erase. */
+function foldErasures(marks: readonly MarkRecord[]): WithheldEntries {
+  const erased = new Map<string, 'redacted' | 'erased_note'>();
+  for (const { kind, origin, ids } of marks) {
+    if (kind === 'erased_note') for (const key of ids) erased.set(key, kind);
+    if (kind === 'redacted') for (const id of ids) erased.set(entryKey({ origin, id }), kind);
   }
-  return withheld;
+  return erased;
+}
+
+/** Applies the marks in order, and returns what is hidden or unhidden at the end. */
+function foldHides(marks: readonly MarkRecord[]): ReadonlyMap<string, Hide> {
+  const hides = new Map<string, Hide>();
+  for (const mark of marks) applyHideMark(hides, mark);
+  return hides;
 }
 
 /** Returns the time that the last log line was received, or '' if the log is empty. */
@@ -99,7 +109,7 @@ async function replayEvent(
   const redoItem = createRedoItem(request.mark, subject);
 
   // If fewer entries are found than the original request marked, or none, some are missing from the backup.
-  return markEntries(engine, hiddenEntries.sequences, request, OPERATOR).then(
+  return markEntries(engine, hiddenEntries, request, OPERATOR).then(
     ({ count }) => (count < Number(line['count']) ? [redoItem] : []),
     onHubError(() => [redoItem], 'invalid'),
   );
@@ -127,14 +137,13 @@ async function withholdLost(
   findTime: (key: string) => string | undefined,
 ): Promise<void> {
   if (lostEntries.size === 0) return;
-  for (const [key, mark] of lostEntries) {
+  for (const key of lostEntries.keys()) {
     // An older audit log lacks the type. It only decides which readers with limits get the mark.
     const now = new Date().toISOString();
-    const { type = 'decision', redactedAt = now, hiddenAt = now } = markedEntries.get(key) ?? {};
+    const { type = 'decision', redactedAt = now } = markedEntries.get(key) ?? {};
     const version = { ...parseEntryKey(key), type };
     const redaction = { version, client: OPERATOR.client, countsFrom: redactedAt, isLost: true };
-    if (mark === 'hidden') await hideOnArrival(engine, version, hiddenAt);
-    else await redactAgain(engine, redaction).catch(onHubError(() => undefined, 'id_conflict'));
+    await redactAgain(engine, redaction).catch(onHubError(() => undefined, 'id_conflict'));
   }
   // Meanwhile, another hub on the same database may have taken one of these IDs, or accepted the entry itself.
   await withholdAgain(engine, lostEntries, findTime);
@@ -156,21 +165,14 @@ export async function replayMarks(
   const backupMarks = (await engine.marks()).map((line) => toMarkRecord(line)).filter((mark) => mark !== undefined);
   const auditMarks = lines.map((line) => recordSchema.safeParse(line).data).filter((mark) => mark !== undefined);
 
-  // Work out what should be withheld now.
+  // Work out what should be erased now, and leave out what the restored log has erased already.
   const thisHubsAuditMarks = auditMarks.filter(({ hub }) => hub === engine.hubId);
-  const withheld = new Map(foldMarks([...thisHubsAuditMarks, ...backupMarks]));
-  for (const [key, mark] of replacedWithheldEntries) {
-    if (withheld.get(key) !== 'redacted') withheld.set(key, mark);
-  }
-
-  // Leave out the entries that the restored log has marked already, unless they were unhidden and hidden again since.
-  const markedEntries = await describeMarkedEntries(thisHubsAuditMarks, withheld.size > 0 ? replacedLogs : []);
-  const backupHideTimes = indexLastHides(backupMarks);
-  for (const [key, mark] of foldMarks(backupMarks)) {
-    const isHiddenAgain =
-      mark === 'hidden' && (markedEntries.get(key)?.hiddenAt ?? '') > (backupHideTimes.get(key) ?? '');
-    if (withheld.get(key) === mark && !isHiddenAgain) withheld.delete(key);
-  }
+  const replacedMarks = await readReplacedMarks(replacedWithheldEntries.size > 0 ? replacedLogs : []);
+  const knownMarks = sortMarks([...thisHubsAuditMarks, ...replacedMarks, ...backupMarks]);
+  const withheld = new Map(foldErasures(thisHubsAuditMarks));
+  for (const [key, mark] of replacedWithheldEntries) if (mark !== 'hidden') withheld.set(key, mark);
+  for (const key of foldErasures(backupMarks).keys()) withheld.delete(key);
+  const markedEntries = describeRedactedEntries(knownMarks);
 
   // Find the requests since the backup whose exact marks may be missing from the audit log.
   const unrecordedRequests = lines.filter((line) => {
@@ -183,12 +185,13 @@ export async function replayMarks(
   if (withheld.size > 0) {
     const areMarksKnown = unrecordedRequests.length === 0 && corruptLines.length === 0;
     const findTime = (key: string): string | undefined =>
-      areMarksKnown ? markedEntries.get(key)?.[withheld.get(key) === 'hidden' ? 'hiddenAt' : 'redactedAt'] : undefined;
+      areMarksKnown ? markedEntries.get(key)?.redactedAt : undefined;
     const lostEntries = await findLost(engine, withheld);
     const keptEntries = new Map([...withheld].filter(([key]) => !lostEntries.has(key)));
     count = lostEntries.size + (await withholdAgain(engine, keptEntries, findTime));
     await withholdLost(engine, lostEntries, markedEntries, findTime);
   }
+  count += await replayHides(engine, foldHides(knownMarks), foldHides(backupMarks));
 
   const redoItems: RedoItem[] = [];
   const hiddenEntries = await HiddenEntries.follow(engine);

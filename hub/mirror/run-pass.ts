@@ -101,7 +101,7 @@ async function hidePrivateRecords(
     signal.throwIfAborted();
     if (hub.mirrorAdmin.findPublisher(project, publisher) === undefined) throw createOldEpochError();
     const request = { mark: 'hidden', reason: 'Its file is private.', of: { origin: project, id } } as const;
-    const { count } = await markEntries(hub.engine, hub.hiddenEntries.sequences, request, OPERATOR, hub.summary);
+    const { count } = await markEntries(hub.engine, hub.hiddenEntries, request, OPERATOR, hub.summary);
     hub.audit.note('mark', { by: 'mirror', mark: 'hidden', count, origin: project, entry_id: id });
   }
 }

@@ -173,7 +173,7 @@ export class EntryMarker {
     const actor = getAuditName(identity);
     const versions: StoredEntry[] = [];
     const author = { ...this.toMarkAuthor(identity), beforeWithhold: (version: StoredEntry) => versions.push(version) };
-    const applyMark = () => markEntries(engine, hiddenEntries.sequences, request, author, summary);
+    const applyMark = () => markEntries(engine, hiddenEntries, request, author, summary);
     const report = await this.userQueue.run(actor, applyMark);
 
     const { origin, id, person, since } = request.of;

@@ -9,6 +9,7 @@ import { isAdoptionEntry } from '../../core/model/entry/adoption-id';
 import { entryKey, type PublishedEntry } from '../../core/model/entry/entry';
 import { isRuleVersion } from '../../core/model/entry/rule-id';
 import { JOB_TOOL } from '../../core/model/entry/stage';
+import { findCoveringHide } from '../engine/later-versions';
 import { storeHashes } from '../engine/remember-lines';
 import { parseStoredEntry } from '../store/log-reader';
 import type { Candidate, JobEntry } from '../withholding/candidate';
@@ -69,6 +70,7 @@ function toJobCandidate(
   project: string,
   entry: PublishedEntry,
   withheld: WithheldText,
+  staysHidden: boolean,
   nameHold: JobEntry['nameHold'] = () => '',
 ): Candidate {
   return {
@@ -78,6 +80,7 @@ function toJobCandidate(
     exemptions: {
       isReleased: (name) => withheld.erased.has(`release ${name}`),
       leavesSecretsToSender: true,
+      staysHidden,
       isAdoptionReport: isAdoptionEntry(entry),
       isDuplicate: hiddenEntries.keys.has(entryKey({ origin: project, id: entry.id })),
     },
@@ -104,7 +107,7 @@ export async function findJobHolds(
   if (allWithheld.isEmpty) return holds;
 
   const suspects = entries.filter(
-    (entry) => askGate(toJobCandidate(context, project, entry, allWithheld), allWithheld).hold !== undefined,
+    (entry) => askGate(toJobCandidate(context, project, entry, allWithheld, false), allWithheld).hold !== undefined,
   );
   if (suspects.length === 0) return holds;
 
@@ -120,7 +123,9 @@ export async function findJobHolds(
 
   const withheld = new WithheldText({ ...facts, isReadable: (line) => readable.has(line) });
   for (const entry of suspects) {
-    const { hold } = askGate(toJobCandidate(context, project, entry, withheld, names.create), withheld);
+    const hide = await findCoveringHide(engine, context.hiddenEntries, { ...entry, origin: project });
+    const candidate = toJobCandidate(context, project, entry, withheld, hide !== undefined, names.create);
+    const { hold } = askGate(candidate, withheld);
     if (hold === undefined) continue;
     const message = `${hold.message} Remove that text, or ask an operator to release it with "ctx hub mirror --allow ${project}/${hold.releaseKey}". Then run the job again.`;
     holds.set(entry, new HubError('invalid', message));

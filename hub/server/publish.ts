@@ -10,6 +10,7 @@ import { ACCEPT_TOOL, isMergeTool } from '../../core/model/entry/stage';
 import { encodeJsonString } from '../../core/model/protocol/log-line';
 import { type PublishResult, toWireError } from '../../core/model/protocol/responses';
 import { checkForSecrets, type FoundSecret } from '../../core/model/protocol/secret-scanner';
+import { hideLaterVersions } from '../engine/later-versions';
 import { proposeEntries } from '../engine/propose-entries';
 import type { AcceptedEntry, EntryResult } from '../state/commands';
 import { parseLineTail } from '../store/log-reader';
@@ -55,7 +56,7 @@ class BatchPublisher {
   }
 
   async publish(entries: readonly PublishedEntry[]): Promise<readonly PublishResult[]> {
-    const { engine } = this.context;
+    const { engine, hiddenEntries } = this.context;
     const entriesToLookUp = entries.filter((entry) => this.needsLookup(entry));
     for (const { id } of entriesToLookUp) {
       const storedLine = await engine.find({ origin: this.identity.project, id });
@@ -66,6 +67,7 @@ class BatchPublisher {
       entries,
       (entry) => this.checkAndStamp(entry),
       this.options.epoch,
+      (versions) => hideLaterVersions(engine, hiddenEntries, versions),
     );
     const results = entryResults.map((result) => this.addWithheldMark(toPublishResult(result)));
     this.auditAllowedSecrets(results);

@@ -275,7 +275,7 @@ class BatchPlanner {
       return { kind: 'marked', sequence: existingMark.sequence };
     }
 
-    const { kind, origin, type, ids, notes, restates, awaited } = decodeMark(stampedMark.mark);
+    const { kind, origin, type, ids, notes, restates, awaited, parents } = decodeMark(stampedMark.mark);
     const conflict = takesIds === true ? this.addPlaceholders(stampedMark) : undefined;
     if (conflict !== undefined) return { kind: 'refused', error: conflict };
 
@@ -294,6 +294,7 @@ class BatchPlanner {
       ...(notes && { notes }),
       ...(restates && { restates }),
       ...(awaited && { awaited }),
+      ...(parents && { parents }),
     };
     const mark = encodeMark({ kind, origin, type, ids, sequences, ...details });
     const content = encodeJsonString(stampedMark.content);

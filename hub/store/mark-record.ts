@@ -3,30 +3,36 @@
  * contains no entry content.
  */
 
-import { entryKey, type EntryType, type Mark } from '../../core/model/entry/entry';
+import { entryKey, type EntryType, type Mark, type StoredEntry } from '../../core/model/entry/entry';
 import { type LogLine, parseMark, parseStoredEntry } from './log-reader';
 
 /** The content of a mark that a restore has repeated. A repeated redaction counts from its `timestamp`. */
 export const REAPPLIED_REASON = 'Reapplied after a restore';
 
-export interface MarkRecord extends Pick<Mark, 'origin' | 'ids'>, Pick<LogLine, 'id' | 'sequence'> {
+export interface MarkRecord extends Pick<Mark, 'origin' | 'ids' | 'parents'>, Pick<LogLine, 'id' | 'sequence'> {
   /** For `erased_note`, `ids` has the key of each note's line, which may be of any project. */
   readonly kind: 'redacted' | 'hidden' | 'shown' | 'erased_note';
   readonly received_at: string;
   /** An older audit record lacks the remaining fields. */
   readonly type?: EntryType;
-  /** For a mark that was repeated after a restore, the time from which it counts. */
+  /** For a hide, an unhide or a mark that was repeated after a restore, the time from which it counts. */
   readonly counts_from?: string;
 }
 
 /** @returns undefined for an entry or a flag */
 export function toMarkRecord(line: LogLine): MarkRecord | undefined {
-  if (line.type !== 'mark') return undefined;
-  const { kind, origin, type, ids, notes, awaited = [] } = parseMark(line);
+  return line.type === 'mark' ? summarizeMark(parseMark(line), parseStoredEntry(line)) : undefined;
+}
+
+/** @returns undefined for a note */
+export function summarizeMark(
+  { kind, origin, type, ids, notes, parents, awaited = [] }: Mark,
+  line: Pick<StoredEntry, 'id' | 'sequence' | 'content' | 'timestamp' | 'received_at'>,
+): MarkRecord | undefined {
   if (kind !== 'redacted' && kind !== 'hidden' && kind !== 'shown') return undefined;
-  const { content, timestamp, received_at } = parseStoredEntry(line);
-  const stamp = { id: line.id, sequence: line.sequence, received_at };
+  const stamp = { id: line.id, sequence: line.sequence, received_at: line.received_at };
   if (notes !== undefined) return { ...stamp, kind: 'erased_note', origin, ids: notes.map(entryKey) };
-  const isRepeated = content === REAPPLIED_REASON;
-  return { ...stamp, kind, origin, type, ids: [...ids, ...awaited], ...(isRepeated && { counts_from: timestamp }) };
+  const record = { ...stamp, kind, origin, type, ids: [...ids, ...awaited], ...(parents && { parents }) };
+  const isDated = parents !== undefined || line.content === REAPPLIED_REASON;
+  return isDated ? { ...record, counts_from: line.timestamp } : record;
 }

@@ -21,6 +21,8 @@ export interface Exemptions {
   readonly isAdoptionReport?: boolean;
   /** The hub has this version, and answers it as a duplicate, which restores nothing. */
   readonly isDuplicate?: boolean;
+  /** A hide covers this version, so the hub stores it for no reader. Only erased text and secrets hold it back. */
+  readonly staysHidden?: boolean;
   /** Whether a published guide had a line already when it was withheld elsewhere. See `kept-lines.ts`. */
   readonly keepsLine?: (line: string) => boolean;
   /** Picks a guide's findings that a stored key of another form releases. See `hub/stored-forms/guide-releases.ts`. */
@@ -41,6 +43,8 @@ export interface MirroredEntry {
   readonly source: SourceText;
   /** Its last version that isn't a draft, under its present ID or one from before a rename. */
   readonly previous: PastVersion | undefined;
+  /** The key of the entry, if a hide covers it. Only unhiding it ends that. */
+  readonly hiddenAs?: string | undefined;
   /** Its text in the other forms that a hub may have stored. */
   readonly formerTexts: readonly string[];
   readonly record?:

@@ -61,11 +61,17 @@ function findRepeated(entry: MirroredEntry, withheld: WithheldText): PastVersion
   return undefined;
 }
 
+const describeHide = (name: string): string => `It is hidden. To undo that: ${shellCommand`ctx hub unhide ${name}`}`;
+
 function listEntryTies(entry: MirroredEntry, exemptions: Exemptions, withheld: WithheldText): readonly Tie[] {
-  const versions: PastVersion[] = [];
+  if (entry.hiddenAs !== undefined && exemptions.staysHidden !== true)
+    return [{ cause: 'version', message: describeHide(entry.hiddenAs), isFinal: true }];
+
+  let versions: PastVersion[] = [];
   if (entry.previous?.isWithheld === true) versions.push(entry.previous);
   const repeated = exemptions.hasPublishedText === true ? undefined : findRepeated(entry, withheld);
   if (repeated !== undefined) versions.push(repeated);
+  if (exemptions.staysHidden === true) versions = versions.filter(({ hiddenContent }) => !hiddenContent);
 
   const ties: Tie[] = [];
   if (versions.length > 0) {
@@ -96,7 +102,7 @@ function listPageTies(page: PagePlace): readonly Tie[] {
 
 function describePathHold({ project, path, cause }: GuideHold): string {
   if (cause === 'source') return 'It is the source of an entry that was retracted, redacted or hidden.';
-  return `It is hidden. To undo that: ${shellCommand`ctx hub unhide ${`${project}/${path}`}`}`;
+  return describeHide(`${project}/${path}`);
 }
 
 const listRedactionTies = (redactions: readonly GuideHold[], message: string): Tie[] =>

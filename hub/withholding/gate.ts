@@ -52,6 +52,7 @@ function holdBack(ties: readonly Tie[], findings: readonly Finding[], releaseKey
 function omitExemptFindings(all: readonly Finding[], exemptions: Exemptions): readonly Finding[] {
   let findings = all;
   if (exemptions.isAdoptionReport === true) findings = findings.filter((finding) => !isLine(finding));
+  if (exemptions.staysHidden === true) findings = findings.filter(({ cause }) => cause !== 'hidden');
   if (exemptions.hasSharedSecrets === true) findings = findings.filter(isLine);
   if (exemptions.leavesSecretsToSender === true && !findings.some(isLine)) return [];
   return findings;

@@ -42,11 +42,6 @@ function createRejection(entry: PublishedEntry, id: string): RejectedResult {
   return { entry, error };
 }
 
-function rejectUnchecked(entry: PublishedEntry): RejectedResult {
-  const problem = "The hub was restored from a backup, and can't rule out that your edit repeats hidden text.";
-  return { entry, error: new HubError('invalid', problem, { advice: 'Run "ctx sync", then share it again.' }) };
-}
-
 /**
  * Returns a time before the hub received the earliest of these versions, or `undefined` if any version's time is
  * unknown.
@@ -99,8 +94,6 @@ export class OutdatedVersions {
   private readonly hubVersions = new Map<string, HubVersion>();
   /** The IDs of entries that the hub has but withholds, because they are redacted or hidden. */
   private readonly withheldIds = new Set<string>();
-  /** The IDs of the hidden entries that a restore has lost, and that nobody has resent yet. */
-  private readonly awaitedIds = new Set<string>();
   /** The project's retractions, with their time on the hub's clock. */
   private readonly retractions: { readonly ids: readonly string[]; readonly atMs: number }[] = [];
   /**
@@ -203,10 +196,6 @@ export class OutdatedVersions {
     await this.catchUp(neededIds, startTime).catch(onHubError(() => undefined, 'forbidden'));
     const retractedEdits = await this.applyNewRetractions(savedLedger);
     if (retractedEdits.length > 0) return retractedEdits;
-    // The hub can't compare a new edit with a hidden text that it has lost. A resent one has passed that check before.
-    const lostBaseIds = new Set(isResend ? [] : sharedBaseIds.filter((id) => this.awaitedIds.has(id)));
-    const uncheckedEdits = pendingEntries.filter(({ supersedes = '' }) => lostBaseIds.has(supersedes));
-    if (uncheckedEdits.length > 0) return uncheckedEdits.map(rejectUnchecked);
 
     // Compare. If all is well, remember that, so that the next batch only has to ask whether anything has changed.
     const conflicts = this.findConflicts(pendingEntries, ledger);
@@ -352,10 +341,6 @@ export class OutdatedVersions {
         if (mark?.origin === origin && (mark.kind === 'redacted' || mark.kind === 'hidden')) {
           for (const id of mark.ids) this.withheldIds.add(id);
           if (mark.kind === 'redacted') this.retractions.push({ ids: mark.ids, atMs: Date.parse(entry.received_at) });
-        }
-        if (mark?.origin === origin) {
-          for (const id of mark.awaited ?? []) this.awaitedIds.add(id);
-          for (const id of mark.ids) this.awaitedIds.delete(id);
         }
         if (entry.origin === origin && isEntryType(type)) this.hubVersions.set(entry.id, { ...entry, type });
       }

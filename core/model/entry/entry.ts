@@ -112,8 +112,10 @@ export interface Mark {
   readonly notes?: readonly ErasedNote[];
   /** Set on a mark without text that repeats the effect of an erased note. */
   readonly restates?: { readonly sequence: number; readonly at: string };
-  /** The IDs of entries that a restore has lost, and that a `hidden` mark without `ids` hides when they return. */
+  /** In a `hidden` or `shown` mark without `ids`, the versions whose text the log lacks. It applies when they arrive. */
   readonly awaited?: readonly string[];
+  /** In a `hidden` or `shown` mark, the ID that each version supersedes, or ''. A restore may lose the version itself. */
+  readonly parents?: readonly string[];
 }
 
 /** A mark as a line has it. See `mark-form.ts`. */

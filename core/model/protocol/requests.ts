@@ -72,6 +72,7 @@ export const stampedMarkSchema = z.object({
       restates: z.object({ sequence: z.int().min(1), at: z.string() }).exactOptional(),
       reply: z.object({ to: z.string() }).exactOptional(),
       awaited: z.array(z.string()).min(1).max(MAX_MARK_IDS).exactOptional(),
+      parents: z.array(z.string()).max(MAX_MARK_IDS).exactOptional(),
     })
     .refine(
       ({ ids, notes, reply, awaited }) => [ids.length > 0, notes, reply, awaited].filter(Boolean).length === 1,
@@ -93,6 +94,8 @@ export const markRequestFields = {
     /** Selects entries that the hub received at or after this RFC 3339 time. */
     since: z.string().refine(isTimestamp, 'is not a valid time').optional(),
   }),
+  /** Also unhides the versions from before an entry's newest one. */
+  all_versions: z.boolean().optional(),
 };
 
 /** A request to mark entries, with a reason. */

@@ -210,6 +210,8 @@ const markReportSchema = () =>
     entries: z.array(markedEntrySchema()),
     /** Other authors' versions of the same entry, which this client isn't allowed to retract. */
     others: z.array(markedEntrySchema()),
+    /** After an unhide, how many earlier versions stay hidden. */
+    still_hidden: z.int().min(0).optional(),
     /** After a redaction, the readable entries that quote the redacted title or text. */
     copies: z.array(markedEntrySchema()).optional(),
     /** The project's readable entries and guides that have lines of the redacted or hidden text. */

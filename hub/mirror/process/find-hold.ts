@@ -3,6 +3,7 @@
  * item. A "chain" is all versions of one entry on the hub (see `tip.ts`).
  */
 
+import { entryKey } from '../../../core/model/entry/entry';
 import type { Candidate } from '../../withholding/candidate';
 import { askGate } from '../../withholding/gate';
 import type { WithheldText } from '../../withholding/withheld-text';
@@ -10,6 +11,7 @@ import { type HeldEntry, toHoldReason } from '../messages';
 import type { Chain, LoggedVersion, ProjectChains, TipItem } from '../tip/tip';
 
 export interface HoldInput {
+  readonly project: string;
   readonly chains: ProjectChains;
   readonly withheld: WithheldText;
   /** The release keys of the held-back texts that an operator has allowed to be published. See `HeldEntry.key`. */
@@ -41,10 +43,18 @@ function toMirroredEntry(item: TipItem, chain: Chain | undefined, input: HoldInp
   const listLegacyTexts = (): readonly string[] =>
     input.listLegacyContents(item).filter((text) => !published.some(({ content }) => content === text));
 
+  // An operator may have unhidden a later draft alone. That ends the hide, and its text may be merged.
+  const previous = findPrevious(item, chain, input.chains);
+  const isHidden = Boolean(previous?.hiddenContent);
+  const laterDrafts = readable.filter(({ sequence }) => sequence > (previous?.sequence ?? 0));
+  const isUnhidden = isHidden && laterDrafts.some(hasText);
+  const isCovered = previous !== undefined && isHidden && laterDrafts.length === 0;
+
   return {
     kind: 'mirrored entry',
     source: { text: item.content, isRule: item.kind === 'rule', readFile: () => input.readText(item.file) },
-    previous: findPrevious(item, chain, input.chains),
+    previous: isUnhidden ? undefined : previous,
+    hiddenAs: isCovered ? entryKey({ origin: input.project, id: chain?.id ?? previous.id }) : undefined,
     formerTexts,
     record: item.record && { newest: chain?.versions.at(-1), listLegacyTexts },
     withheldParts: item.withheldParts ?? [],
@@ -52,7 +62,7 @@ function toMirroredEntry(item: TipItem, chain: Chain | undefined, input: HoldInp
     exemptions: {
       isReleased: (key) => input.allowed.has(key),
       hasSharedSecrets: readable.some(hasText),
-      hasPublishedText: published.some(hasText),
+      hasPublishedText: isUnhidden || published.some(hasText),
       isAdoptionReport: item.kind === 'adoption',
     },
   };
@@ -73,4 +83,19 @@ export function findItemHold(
     reason: toHoldReason(hold),
     message: hold.message,
   };
+}
+
+/**
+ * Whether a held item is an edit of a hidden entry that the hub should store. No reader gets it, but unhiding the entry
+ * then releases this text, and not the one that was hidden.
+ */
+export function isHiddenEdit(item: TipItem, chain: Chain | undefined, input: HoldInput): boolean {
+  const hiddenText = chain?.lastFinal?.hiddenContent;
+  // A new version supersedes the last readable one, and the hide wouldn't cover that.
+  if (!hiddenText || item.waits === true || chain.versions.some(({ isWithheld }) => !isWithheld)) return false;
+  if ([item.content, ...(item.formerContents ?? [])].some((text) => text.trim() === hiddenText)) return false;
+
+  const entry = toMirroredEntry(item, chain, input);
+  const exemptions = { ...entry.exemptions, staysHidden: true };
+  return askGate({ ...entry, exemptions }, input.withheld).hold === undefined;
 }

@@ -31,7 +31,7 @@ import type { Upgrade } from '../../stored-forms/legacy-entries';
 import { MAX_READER_NOTES } from '../limits';
 import type { FileProblem, HeldEntry, PassPlan } from '../messages';
 import { type Chain, isPrivateItem, type LoggedVersion, type ProjectChains, type TipItem } from '../tip/tip';
-import { findItemHold, type HoldInput } from './find-hold';
+import { findItemHold, type HoldInput, isHiddenEdit } from './find-hold';
 import { isDemoted } from './unpushed-entries';
 
 /** A problem that may be why the tip lacks an entry. That entry isn't retired. */
@@ -40,7 +40,6 @@ export interface Doubt extends FileProblem {
 }
 
 export interface PassInput extends HoldInput {
-  readonly project: string;
   /** No two of them belong to the same chain. */
   readonly items: readonly TipItem[];
   /** The chains of private files. A pass hides them, whereas retiring one would publish its text again. */
@@ -239,6 +238,7 @@ function planItems(input: PassInput, plan: PlanInProgress): void {
     if (hold !== undefined && hold !== 'released') {
       plan.readerNotes.push(...listReaderNotes(item, chain));
       plan.held.push(hold);
+      if (isHiddenEdit(item, chain, input)) plan.versions.push(buildMirrorVersion(item, chain, input));
       continue;
     }
 

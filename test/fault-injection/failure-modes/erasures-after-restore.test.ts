@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { commit } from '../../support/git';
-import { hubCommand, published } from '../../support/hub-log';
+import { hubCommand } from '../../support/hub-log';
 import { operate, projectSession } from '../../support/people';
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
 import { hasGit, removeTempDirs, until } from '../../support/processes';
@@ -174,66 +174,75 @@ function defineTests(deployment: Deployment): void {
       },
     );
 
-  test('reject a new version that has all of a hidden text, and take a correction', false, async () => {
+  test('store every edit of a hidden entry for no reader, and release only the newest', true, async () => {
     await share(bob);
     await bob.print('add', 'task', `Change ${LEAK}`, '--id', 'change', '--share');
     await bob.print('add', 'decision', 'Use a keypad', '-m', `It takes ${LEAK}.`, '--adr', '--share');
+    await hub.settle();
     await operate(hub.first, 'hide', '--project', 'shop');
-    await restore('audit log');
-    await sync(bob);
 
-    const assertRejected = async (...args: string[]): Promise<void> => {
-      const { stdout, stderr } = await bob.run(...args);
-      assert.ok(!(await readServed()).includes(LEAK), args.join(' '));
-      assert.match(stdout + stderr, /An operator has hidden/);
-    };
     await bob.run('task', 'done', 'Change');
-    await assertRejected('share', '--changed');
-    await assertRejected('review', 'retire', 'ADR-1', 'Too costly');
-    await assertRejected('review', 'confirm', 'door');
-    rewrite(bob, `${LEAK}.`, `${LEAK}. Knock.`);
-    await assertRejected('share', '--id', 'door');
-
+    await bob.run('share', '--changed');
+    await bob.print('review', 'retire', 'ADR-1', 'Too costly');
+    await bob.print('review', 'confirm', 'door');
+    rewrite(bob, 'The code', 'Our code');
+    assert.match(await bob.print('share', '--changed'), /it is hidden/);
     rewrite(bob, LEAK, 'in the vault');
-    await bob.print('share', '--id', 'door');
-    assert.match(await readServed(), /in the vault/);
-    rewrite(bob, 'in the vault', LEAK);
-    await assertRejected('share', '--id', 'door', '--replace');
+    assert.match(await bob.print('share', '--changed'), /it is hidden/);
+    await hub.restart();
+    assert.doesNotMatch(await readServed(), /walrus|vault/);
+
     await mark('unhide');
-    await bob.print('share', '--id', 'door', '--replace');
-    assert.match(await readServed(), new RegExp(`${LEAK}. Knock`));
+    assert.match(await readServed(), /Our code is in the vault/);
+    rewrite(bob, 'vault', 'safe');
+    assert.doesNotMatch(await bob.print('share', '--changed'), /hidden/);
+    assert.match(await readServed(), /in the safe/);
+    assert.ok(!(await readServed()).includes(LEAK));
+    await operate(hub.first, 'unhide', 'shop/door', '--all-versions');
+    assert.match(await readServed(), /The code is walrus/);
   });
 
-  test('take a correction that goes back to an earlier version of a hidden entry', false, async () => {
-    await bob.print('add', 'learning', 'About the door', '-m', 'Shut it.', '--id', 'door', '--share');
-    rewrite(bob, 'Shut it.', `Shut it.\n\n${LEAK}`);
+  for (const unhides of ['before the restore', 'before the resend', 'after the resend'] as const)
+    for (const backupHasIt of [true, false])
+      test(
+        `release only the newest version if an operator unhides ${unhides}, and the backup ${backupHasIt ? 'has' : 'lacks'} the entry`,
+        unhides === 'before the resend' && backupHasIt,
+        async () => {
+          await share(bob);
+          if (backupHasIt) await backUp();
+          await mark('hide');
+          rewrite(bob, 'The code', 'Our code');
+          await bob.print('share', '--changed');
+          rewrite(bob, LEAK, 'in the vault');
+          await bob.print('share', '--changed');
+
+          if (unhides === 'before the restore') await mark('unhide');
+          await restore('audit log');
+          if (unhides === 'before the resend') await mark('unhide');
+          assert.doesNotMatch(await sync(bob), /rejected/);
+          if (unhides === 'after the resend') {
+            assert.doesNotMatch(await readServed(), /vault/);
+            await mark('unhide');
+          }
+          assert.match(await readServed(), /in the vault/);
+          assert.ok(!(await readServed()).includes(LEAK));
+        },
+      );
+
+  test('unhide all lost versions if none came after the hide', false, async () => {
+    await share(bob);
+    await backUp();
+    rewrite(bob, 'The code', 'Our code');
     await bob.print('share', '--changed');
     await mark('hide');
     await restore('audit log');
+    await mark('unhide');
     await sync(bob);
-
-    rewrite(bob, `\n\n${LEAK}`, '');
-    await bob.print('share', '--id', 'door', '--replace');
-    await bob.print('review', 'confirm', 'door');
-    assert.match(await readServed(), /Shut it.*Confirmed/);
-    assert.ok(!(await readServed()).includes(LEAK));
-  });
-
-  test('reject a queued version of a hidden entry that is resent with it', false, async () => {
-    await share(bob);
-    await mark('hide');
-    await restore('audit log');
-
-    const first = { ...published('door'), content: LEAK, timestamp: new Date().toISOString() };
-    const edit = { ...first, id: 'edit', supersedes: 'door', content: `${LEAK}\n\nKnock.` };
-    const session = await projectSession(bob, 'shop');
-    const results = await session.publish([first, edit]).finally(() => session.close());
-    assert.match(JSON.stringify(results[1]), /An operator has hidden/);
-    assert.ok(!(await readServed()).includes(LEAK));
+    assert.match(await readServed(), /The code.*Our code/);
   });
 
   for (const editor of ['author', 'teammate'] as const)
-    test(`reject the ${editor}'s edit from an outage, if the backup lacks the hidden entry`, false, async () => {
+    test(`withhold the ${editor}'s edit from an outage, if the backup lacks the hidden entry`, false, async () => {
       await share(ada);
       await pull();
       await mark('hide');
@@ -245,12 +254,13 @@ function defineTests(deployment: Deployment): void {
       await hub.restart();
       await restore('audit log');
 
-      assert.match(await sync(folder), /rejected.*hidden/);
-      for (const other of [ada, bob]) await sync(other);
+      for (const other of [folder, ada, bob]) await sync(other);
       assert.ok(!(await readServed()).includes(LEAK));
       rewrite(folder, LEAK, 'in the vault');
       await folder.print('share', '--id', 'door', '--replace');
+      await mark('unhide');
       assert.match(await readServed(), /in the vault/);
+      assert.ok(!(await readServed()).includes(LEAK));
     });
 
   test("don't repeat a retraction for a teammate's later version that was queued again", false, async () => {
@@ -285,45 +295,6 @@ function defineTests(deployment: Deployment): void {
       assert.ok(!(await hub.readLog()).includes(LEAK));
       assert.match(await readServed(), /in the vault/);
     });
-
-  for (const loss of ['no restore', 'a backup that has it', 'a backup that lacks it'] as const)
-    test(`reject an edit that was queued before a hide, and take one from after it, with ${loss}`, false, async () => {
-      for (const id of ['door', 'gate']) await share(ada, id);
-      await pull();
-      if (loss === 'a backup that has it') await backUp();
-      await hub.stop();
-      // An edit that only adds text would be rejected whenever it was written.
-      fs.writeFileSync(getFile(bob), fs.readFileSync(getFile(bob), 'utf8').replaceAll('The code is', 'The key is'));
-      assert.equal((await bob.run('share', '--id', 'door')).code, 75);
-      await hub.restart();
-      for (const id of ['door', 'gate']) await mark('hide', id);
-      fs.writeFileSync(getFile(ada), fs.readFileSync(getFile(ada), 'utf8').replaceAll(LEAK, 'in the vault'));
-      await ada.print('share', '--id', 'gate', '--replace');
-      if (loss !== 'no restore') for (let count = 0; count < 2; count++) await restore('audit log');
-
-      assert.doesNotMatch(await sync(ada), /rejected/);
-      assert.match(await sync(bob), /rejected.*(?:hidden|restored)/);
-      assert.match(await readServed(), /in the vault/);
-      assert.ok(!(await readServed()).includes(LEAK));
-    });
-
-  test('reject an edit that was queued between a lost unhide and a second hide', false, async () => {
-    await share(ada);
-    await pull();
-    await mark('hide');
-    await backUp();
-    await mark('unhide');
-    await sync(bob);
-    await hub.stop();
-    rewrite(bob, 'The code is', 'The key is');
-    assert.equal((await bob.run('share', '--id', 'door')).code, 75);
-    await hub.restart();
-    await mark('hide');
-    await restore('audit log');
-
-    assert.match(await sync(bob), /rejected.*hidden/);
-    assert.ok(!(await readServed()).includes(LEAK));
-  });
 
   test('keep an entry hidden through a second restore, before it has returned', false, async () => {
     await share(bob);

@@ -77,6 +77,8 @@ async function correct(world: World, text: Text): Promise<void> {
   await merge(world, correction);
   const findHold = () => world.held.find((held) => held.text === correction);
   const hold = findHold();
+  // A hide covers the correction too.
+  if (world.markers.listHidden().some(({ topic }) => topic === text.topic)) return;
   if (hold !== undefined) await pass(world, '--allow', hold.id);
   assert.equal(findHold(), undefined, 'a clean correction stays held back');
 }

@@ -380,7 +380,7 @@ export const mutants = [
   {
     name: "T08 a client can retract other users' entries",
     tests: ['test/unit/hub/engine/mark-entries.test.ts'],
-    edits: [['markAllVersions', 'selectPermitted(entries, author)', 'entries']],
+    edits: [['redactAllVersions', 'selectPermitted(entries, author)', 'entries']],
   },
   {
     name: 'P4 delivers a batch to listeners out of order',

@@ -2,6 +2,7 @@
 
 const RESTORES = ['test/fault-injection/failure-modes/erasures-after-restore.test.ts'];
 const REPLAY = ['test/unit/hub/engine/replay-marks.test.ts'];
+const HIDES = ['test/unit/hub/engine/hides.test.ts'];
 const LINES = ['test/fault-injection/failure-modes/lines-after-restore.test.ts'];
 const LIMITS = ['test/security/user-management-single-node.test.ts'];
 const OLDER_DATABASE = ['test/integration/postgres/older-database.test.ts'];
@@ -45,24 +46,6 @@ const MUTANTS = [
     edits: [['RepeatFinder.findRejection', 'version.hash === getHash()', 'false']],
   },
   {
-    name: 'withheld versions: a new version ends a hide',
-    tests: RESTORES,
-    grep: 'single hub.*all of a hidden text',
-    edits: [['RepeatFinder.repeatsHidden', 'hidden === undefined', 'true']],
-  },
-  {
-    name: "withheld versions: a hidden version in the same batch isn't compared",
-    tests: RESTORES,
-    grep: 'single hub.*queued version of a hidden',
-    edits: [['RepeatFinder.findVersion', 'this.batch.get(id)', 'undefined']],
-  },
-  {
-    name: 'withheld versions: an edit overtakes the lost hidden entry',
-    tests: RESTORES,
-    grep: 'single hub.*from an outage',
-    edits: [['OutdatedVersions.check', 'uncheckedEdits.length > 0', 'false']],
-  },
-  {
     name: 'withheld versions: a later version that is queued again counts as retracted',
     tests: RESTORES,
     grep: 'single hub.*queued again',
@@ -75,6 +58,42 @@ const MUTANTS = [
     edits: [['replayMarks', 'of replacedWithheldEntries', 'of []']],
   },
   {
+    name: 'hides: a new version ends a hide',
+    tests: HIDES,
+    grep: 'covers later versions',
+    edits: [['hideLaterVersions', 'hiddenEntries.hides.size === 0', 'true']],
+  },
+  {
+    name: 'hides: a version overtakes the hide',
+    tests: HIDES,
+    grep: 'before it had seen the hide',
+    edits: [['HiddenEntries.applyVersion', 'this.coveredProjects.size > 0', 'false']],
+  },
+  {
+    name: 'hides: a correction that readers got is hidden',
+    tests: HIDES,
+    grep: 'leaves the correction',
+    edits: [['HiddenEntries.applyHide', ' && parents !== undefined', '']],
+  },
+  {
+    name: 'hides: an unhide shows the hidden text in the history',
+    tests: HIDES,
+    grep: 'covers later versions',
+    edits: [['listOutgrown', 'Date.parse(at) < newestMs', 'false']],
+  },
+  {
+    name: 'hides: a restore hides the version that was released',
+    tests: RESTORES,
+    grep: 'single hub.*unhides before the restore, and the backup has',
+    edits: [['replayHides', 'if (target.isAwaited) targets.push(target);', '']],
+  },
+  {
+    name: 'hides: a lost version that another hub has just accepted stays readable',
+    tests: REPLAY,
+    grep: 'hidden if another hub accepts it',
+    edits: [['replayHides', 'await appendHideMarks(engine, arrived, stamp);', '']],
+  },
+  {
     name: 'a hidden entry is pushed when it arrives',
     tests: RESTORES,
     grep: 'hidden that only the audit log',
@@ -84,7 +103,7 @@ const MUTANTS = [
     name: 'a hidden entry that has arrived gets no mark of its own',
     tests: RESTORES,
     grep: 'hidden that only the audit log',
-    edits: [['markArrivedEntries', '!isEntryType(type)', 'true']],
+    edits: [['markArrivedEntries', 'hiddenEntries.listArrived()', '[]']],
   },
   {
     name: 'a mirror publishes a lost hidden entry together with its copies',
@@ -108,37 +127,13 @@ const MUTANTS = [
     name: 'a second restore forgets a hidden entry that has not arrived',
     tests: RESTORES,
     grep: 'through a second restore',
-    edits: [['toMarkRecord', '[...ids, ...awaited]', 'ids']],
-  },
-  {
-    name: 'an edit from before a hide is accepted',
-    tests: RESTORES,
-    grep: 'queued before a hide.*no restore',
-    edits: [['HiddenEntries.checkVersion', 'this.hiddenAt.get(previousKey) ?? ', '']],
-  },
-  {
-    name: 'a repeated hide rejects the correction',
-    tests: RESTORES,
-    grep: 'queued before a hide.*that has it',
-    edits: [['HiddenEntries.applyMark', 'isReapplied ? Date.parse(timestamp) : redactedAtMs', 'redactedAtMs']],
-  },
-  {
-    name: 'a hide counts from before a lost unhide',
-    tests: RESTORES,
-    grep: 'lost unhide',
-    edits: [['replayMarks', ' && !isHiddenAgain', '']],
+    edits: [['summarizeMark', '[...ids, ...awaited]', 'ids']],
   },
   {
     name: 'a placeholder rejects the correction',
     tests: RESTORES,
     grep: 'keep its correction',
     edits: [['retractAgain', 'countsFrom: UNKNOWN_TIME', 'countsFrom: new Date().toISOString()']],
-  },
-  {
-    name: 'a hide counts from before it was undone',
-    tests: REPLAY,
-    grep: 'last hidden',
-    edits: [['describeMarkedEntries', "mark.kind === 'shown'", 'false']],
   },
   {
     name: 'an entry that another hub has just accepted stays readable',

@@ -127,7 +127,7 @@ export class RestoredTeam {
   }
 
   async unhide(topic: Topic): Promise<void> {
-    await this.world.operate('unhide', `shop/${topic}`);
+    await this.world.operate('unhide', `shop/${topic}`, '--all-versions');
     if (this.hiddenTopics.has(topic)) this.unhiddenWords.set(topic, listWords(await this.readServed(topic)));
     this.erasures = this.erasures.filter((erasure) => erasure.kind !== 'hide' || erasure.topic !== topic);
   }

@@ -5,6 +5,7 @@ import { HubError } from '../../../../core/base/errors';
 import { sha256 } from '../../../../core/machine/files/sha256';
 import type { StoredMark, StampedEntry } from '../../../../core/model/entry/entry';
 import { computeEmptyLogDigest } from '../../../../core/model/protocol/log-line';
+import { HiddenEntries } from '../../../../hub/engine/hidden-entries';
 import type { LogEngine } from '../../../../hub/engine/log-engine';
 import { markEntries, OPERATOR } from '../../../../hub/engine/mark-entries';
 import { proposeEntries } from '../../../../hub/engine/propose-entries';
@@ -76,7 +77,7 @@ export function appendCases(inLab: InLab): void {
       const flag = async (): Promise<number> => {
         await markEntries(
           opened,
-          new Set(),
+          new HiddenEntries(),
           { mark: 'wrong', reason: 'Why', of: { origin, type, id: 'e-1' } },
           OPERATOR,
         );
@@ -94,7 +95,7 @@ export function appendCases(inLab: InLab): void {
     inLab(async (lab, opened) => {
       const { origin, type } = entry('');
       const send = (kind: StoredMark['kind'], id: string, reason = '') =>
-        markEntries(opened, new Set(), { mark: kind, reason, of: { origin, type, id } }, OPERATOR);
+        markEntries(opened, new HiddenEntries(), { mark: kind, reason, of: { origin, type, id } }, OPERATOR);
       await told(opened, entry('e-1'), entry('e-2'));
       for (const id of ['e-1', 'e-2']) await send('wrong', id, `Secret "quoted" \u{1F600} on ${id}`);
       assert.equal((await send('redacted', 'e-1')).notes, 1);

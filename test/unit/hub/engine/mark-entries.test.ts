@@ -19,7 +19,7 @@ const clientOf = (person: string, access?: ClientAccess): MarkAuthor => ({
 
 describe('permissions for marking entries', () => {
   let engine: LogEngine;
-  let hidden: ReadonlySet<number>;
+  let hidden: HiddenEntries;
 
   const mark = async (
     marker: MarkAuthor,
@@ -40,7 +40,7 @@ describe('permissions for marking entries', () => {
 
   beforeEach(async () => {
     engine = await openOn(diskWith(new Map()));
-    hidden = (await HiddenEntries.follow(engine)).sequences;
+    hidden = await HiddenEntries.follow(engine);
     await engine.propose(
       publish(
         entry('first'),
@@ -183,9 +183,9 @@ describe('permissions for marking entries', () => {
 
   it('an operator can hide entries by user, project and time, and unhide them', async () => {
     assert.equal(await counted(OPERATOR, 'hidden', { person: 'bob' }), 2);
-    assert.deepEqual([hidden.has(3), hidden.has(4), hidden.has(5)], [true, true, false]);
+    assert.deepEqual([hidden.sequences.has(3), hidden.sequences.has(4), hidden.sequences.has(5)], [true, true, false]);
     assert.equal(await counted(OPERATOR, 'hidden', { origin: 'beta', since: '2999-01-01T00:00:00Z' }), 'invalid');
     assert.equal(await counted(OPERATOR, 'shown', { person: 'bob' }), 2);
-    assert.equal(hidden.size, 0);
+    assert.equal(hidden.sequences.size, 0);
   });
 });

@@ -46,15 +46,6 @@ describe('repeating the marks of a lost entry', () => {
   });
   afterEach(() => engine.close());
 
-  it('dates a hide from when the entry was last hidden', async () => {
-    await replay(['hidden', 'shown', 'hidden']);
-    const hiddenEntries = await HiddenEntries.follow(engine);
-    const checkEdit = (day: number): void =>
-      hiddenEntries.checkVersion(entry(`edit-${day}`, { supersedes: 'door', timestamp: getDay(day) }));
-    assert.throws(() => checkEdit(2), { code: 'invalid' });
-    checkEdit(4);
-  });
-
   for (const kind of ['redacted', 'hidden']) {
     it(`keeps it ${kind} if another hub repeats the mark at the same moment`, async () => {
       await replay(

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { MAX_SAMPLES, SAMPLE_INTERVAL_MS } from '../../../../core/model/protocol/web-api';
+import { HiddenEntries } from '../../../../hub/engine/hidden-entries';
 import { markEntries, OPERATOR } from '../../../../hub/engine/mark-entries';
 import { parseLineTail } from '../../../../hub/store/log-reader';
 import { HubStats } from '../../../../hub/web-data/hub-stats';
@@ -12,7 +13,7 @@ describe("the hub's hourly entry count", () => {
     const engine = await openOn(diskWith(new Map()));
     await engine.propose(publish(entry('first'), entry('second'), entry('third')));
     const of = { origin: 'alpha', type: 'decision', id: 'first' } as const;
-    await markEntries(engine, new Set(), { mark: 'wrong', reason: '', of }, OPERATOR);
+    await markEntries(engine, new HiddenEntries(), { mark: 'wrong', reason: '', of }, OPERATOR);
     const [line] = await engine.readAfter(0, 1);
     assert.ok(line);
     const receivedMs = Date.parse(parseLineTail(line).received_at);
