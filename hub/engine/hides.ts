@@ -46,7 +46,8 @@ export function applyHideMark(hides: Map<string, Hide>, mark: HideMark): void {
     const known = hides.get(key);
     // An older audit log lacks the type. It only decides which readers with limits get the mark.
     const type = mark.type ?? known?.type ?? 'decision';
-    const supersedes = mark.parents?.[index] || known?.supersedes;
+    const parent = mark.parents?.[index] ?? '';
+    const supersedes = parent === '' ? known?.supersedes : parent;
     const keepsTime = known !== undefined && (known.isHidden || !isHidden);
     const at = keepsTime ? known.at : (mark.counts_from ?? mark.received_at);
     hides.set(key, { origin: mark.origin, type, id, supersedes, isHidden, at });
