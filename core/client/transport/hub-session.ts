@@ -31,13 +31,7 @@ import {
   UNKNOWN_REQUEST,
 } from '../../model/protocol/responses';
 import { CERTIFICATE_AUTHORITY, parseToken, splitTrust, type Trust } from '../../model/protocol/token';
-import {
-  createOldHubError,
-  createUnknownRequestError,
-  isHubTooOld,
-  knowsVersionProbe,
-  VERSION_PROBE,
-} from '../../model/protocol/upgrade/oldest-hub';
+import { createOldHubError, createUnknownRequestError, isHubTooOld } from '../../model/protocol/upgrade/oldest-hub';
 import type { MoveStamp } from '../state/hub-moves';
 import { addMoveAdvice, createConnectError, createConnectTimeoutError, connectToHub } from './connect';
 import { createCloseError, watchHubHeartbeat } from './session-close';
@@ -88,17 +82,8 @@ async function checkHub(session: HubSession, { hubId, acceptsOldHub }: SessionOp
     const advice = 'If the hub was replaced, reconnect this project: ctx connection register.';
     return new HubError('wrong_hub', problem, { step: 'protocol', advice });
   }
-  if (acceptsOldHub === true) return undefined;
-  const isTooOld = version === undefined ? await failsVersionProbe(session) : isHubTooOld(version);
-  return isTooOld ? createOldHubError(`at ${session.address}`, version) : undefined;
-}
-
-async function failsVersionProbe(session: HubSession): Promise<boolean> {
-  const response = await session.request(VERSION_PROBE as RequestBody, 'marked').catch(asHubError);
-  if (!(response instanceof HubError)) return true;
-  // A lost connection says nothing about the hub's version.
-  if (response.code !== 'invalid' && response.code !== 'unsupported_version') throw response;
-  return !knowsVersionProbe(response);
+  if (acceptsOldHub === true || !isHubTooOld(version)) return undefined;
+  return createOldHubError(`at ${session.address}`, version);
 }
 
 /**

@@ -76,10 +76,7 @@ const countSchema = z.int().min(0);
 const positionSchema = z.object({ term: countSchema, index: countSchema });
 export const configurationSchema: z.ZodType<Configuration> = z.object({
   voters: z.array(countSchema),
-  outgoing: z.tuple([]),
   learners: z.array(countSchema),
-  learnersNext: z.tuple([]),
-  autoLeave: z.literal(false),
 });
 
 const envelopeFields = { from: z.int().min(1), to: z.int().min(1), term: countSchema };

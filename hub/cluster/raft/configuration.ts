@@ -11,10 +11,6 @@ export interface Configuration {
   readonly voters: readonly NodeId[];
   /** Nodes that receive the log but don't vote (thesis §4.2.1). */
   readonly learners: readonly NodeId[];
-  // We don't use joint consensus (ADR-7), but `meta.json` and snapshots have these fields.
-  readonly outgoing: readonly [];
-  readonly learnersNext: readonly [];
-  readonly autoLeave: false;
 }
 
 /** A single-server change, which guarantees that old and new majorities overlap (thesis §4.1, figure 4.3). */
@@ -25,13 +21,7 @@ export interface ConfigurationChange {
   readonly context?: Uint8Array;
 }
 
-export const EMPTY_CONFIGURATION: Configuration = {
-  voters: [],
-  outgoing: [],
-  learners: [],
-  learnersNext: [],
-  autoLeave: false,
-};
+export const EMPTY_CONFIGURATION: Configuration = { voters: [], learners: [] };
 
 const sortIds = (...ids: readonly NodeId[]): readonly NodeId[] => ids.toSorted((a, b) => a - b);
 

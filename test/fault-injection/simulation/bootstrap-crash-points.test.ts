@@ -80,7 +80,7 @@ describe('cluster bootstrap recovers from a crash at any point', function () {
       const kept = name === FILES.clients ? { checksum } : {};
       files.set(name, Buffer.from(JSON.stringify({ ...value, ...kept, ...more })));
     };
-    const configuration = { voters: [1], outgoing: [], learners: [], learnersNext: [], autoLeave: false };
+    const configuration = { voters: [1], learners: [] };
     change(FILES.clients, { applied_index: 900 });
     change(FILES.meta, { raft: { term: 9, index: 901, configuration, members: [], nextId: 7 } });
     for (const name of [FILES.knownClients, FILES.index]) files.delete(name);

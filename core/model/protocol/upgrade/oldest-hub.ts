@@ -6,21 +6,13 @@
 import { HubError } from '../../../base/errors';
 import { isOlderVersion } from '../../../base/version-order';
 
-const OLDEST_HUB_VERSION = '0.13.0';
+/** An earlier hub has no salt for IDs, publishes an edit of a hidden entry, and lets two repositories take one name. */
+const OLDEST_HUB_VERSION = '0.14.0';
 
 const ADVICE = "Upgrade the hub and restart it, or ask the hub's operator to.";
 
-/**
- * Tells 0.13.0 from earlier hubs, because only later hubs have `version` in their `hello`. The request is incomplete,
- * so it has no effect and needs no permission. Delete this when the oldest hub reports its version.
- */
-export const VERSION_PROBE = { kind: 'note_erase' } as const;
-
-/** Whether the hub knows {@link VERSION_PROBE}, in which case it rejects only the missing field. */
-export const knowsVersionProbe = ({ code, message }: HubError): boolean =>
-  code === 'invalid' && message.includes('sequence');
-
-export const isHubTooOld = (version: string): boolean => isOlderVersion(version, OLDEST_HUB_VERSION);
+/** @param version undefined if the hub doesn't report it, as none did before 0.14.0 */
+export const isHubTooOld = (version = '0.0.0'): boolean => isOlderVersion(version, OLDEST_HUB_VERSION);
 
 /**
  * @param location such as "at host:port"

@@ -70,10 +70,10 @@ export const describeHardState = ({ term, vote, commit }: HardState): string =>
   `Term:${term}${vote === 0 ? '' : ` Vote:${vote}`} Commit:${commit}`;
 
 export function describeSnapshot({ index, term, configuration }: Snapshot): string {
-  const { voters, outgoing, learners, learnersNext, autoLeave } = configuration;
+  const { voters, learners } = configuration;
   const list = (ids: readonly number[]): string => `[${ids.join(' ')}]`;
-  const names = `Voters:${list(voters)} VotersOutgoing:${list(outgoing)} Learners:${list(learners)}`;
-  return `Index:${index} Term:${term} ConfState:${names} LearnersNext:${list(learnersNext)} AutoLeave:${autoLeave}`;
+  const names = `Voters:${list(voters)} VotersOutgoing:[] Learners:${list(learners)}`;
+  return `Index:${index} Term:${term} ConfState:${names} LearnersNext:[] AutoLeave:false`;
 }
 
 function logField(message: Message): string {

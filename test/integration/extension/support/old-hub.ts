@@ -10,16 +10,19 @@ import { copyProgramAs } from '../../../support/relabeled-program';
 import { hubDataDir } from './hub';
 
 export { CURRENT_VERSION } from '../../../support/relabeled-program';
-/** Older than the extension, which still accepts it. */
 export const OLD_VERSION = '0.13.0';
 
 /**
  * Starts the hub as a detached process, using `home` as the home directory.
  * @param dir the folder to copy the hub's bundles to
+ * @param project the folder to connect to it
  */
-export function startOldHub(home: string, dir: string, port: number): void {
-  const words = ['hub', 'start', '--daemon', '--port', String(port), '--data-dir', hubDataDir(home)];
-  execFileSync(process.execPath, [copyProgramAs(OLD_VERSION, dir), ...words], { env: userEnv(home), stdio: 'pipe' });
+export function startOldHub(home: string, dir: string, port: number, project: string): void {
+  const program = copyProgramAs(OLD_VERSION, dir);
+  const run = (...args: string[]) =>
+    execFileSync(process.execPath, [program, ...args], { cwd: project, env: userEnv(home), stdio: 'pipe' });
+  run('hub', 'start', '--daemon', '--port', String(port), '--data-dir', hubDataDir(home));
+  run('connection', 'register', `127.0.0.1:${port}`, '--token-file', path.join(hubDataDir(home), 'admin.token'));
 }
 
 /**

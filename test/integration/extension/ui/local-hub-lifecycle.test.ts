@@ -9,7 +9,7 @@ import path from 'node:path';
 import { isProcessAlive } from '../../../../core/machine/files/platform';
 import { readHubFile } from '../../../../core/machine/local-hub/hub-file';
 import { saveStartedHub } from '../../../../extension/hub/bundle-copy';
-import { CTX, ctx, until, userEnv } from '../../../support/processes';
+import { CTX, until, userEnv } from '../../../support/processes';
 import { story } from '../../../support/story';
 import { Driver } from '../support/driver';
 import { makeProject } from '../support/fixture';
@@ -45,11 +45,7 @@ story('the local hub lifecycle', function () {
     const port = await freePort();
     bench = await openWorkbench({ ...setup, machineSettings: { 'ctxHub.localHub.port': port } });
     makeProject(path.join(bench.dir, 'alpha'));
-    startOldHub(bench.home, path.join(bench.dir, 'old'), port);
-    const token = path.join(hubDataDir(bench.home), 'admin.token');
-    const args = ['connection', 'register', `127.0.0.1:${port}`, '--token-file', token];
-    const { code, stderr } = await ctx(args, { cwd: path.join(bench.dir, 'alpha'), env: userEnv(bench.home) });
-    assert.equal(code, 0, stderr);
+    startOldHub(bench.home, path.join(bench.dir, 'old'), port, path.join(bench.dir, 'alpha'));
   });
 
   afterEach(async function () {
@@ -62,7 +58,6 @@ story('the local hub lifecycle', function () {
     const old = readHub(bench.home);
     assert.equal(old?.version, OLD_VERSION, 'it is older');
     const window = await open();
-    await window.connected();
     const offer = `The local hub is running version ${OLD_VERSION}, but the extension is version ${CURRENT_VERSION}`;
     await window.toasts(offer).waitFor();
     await window.screenshot('30-version-skew');

@@ -77,7 +77,6 @@ story('updating the extension', function () {
     bench.install(setup.vsix);
     fs.rmSync(path.join(bench.dir, 'extensions', `ctx-hub.ctx-hub-${OLD_VERSION}`), { recursive: true });
     await open();
-    await window.connected();
     await window.clickToast(`The local hub is running version ${OLD_VERSION}`, 'Restart Hub');
     await until('the new hub runs', () => readHub(bench.home)?.version === CURRENT_VERSION, DEADLINE_MS);
     await window.connected();

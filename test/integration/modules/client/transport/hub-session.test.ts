@@ -25,20 +25,15 @@ describe('a session that cannot be opened', () => {
     await until('the socket is closed', () => hub.sessions === 0);
   });
 
-  for (const [version, requests] of [
-    ['0.12.9', []],
-    [undefined, ['note_erase']],
-  ] as const)
+  for (const version of ['0.13.9', undefined])
     it(`is closed if the hub is too old, and reports ${version ?? 'no version'}`, async () => {
       hub.version = version;
-      hub.unknownKinds = ['note_erase'];
       await assert.rejects(open(), { code: 'unsupported_version', subcode: 'hub_too_old' });
       await until('the socket is closed', () => hub.sessions === 0);
-      assert.deepEqual(hub.requests, requests);
+      assert.deepEqual(hub.requests, []);
     });
 
-  it('opens after all if the hub reports no version, but knows the requests of the oldest accepted one', async () => {
-    hub.version = undefined;
+  it("says to upgrade a hub that doesn't know a request", async () => {
     hub.unknownKinds = ['status'];
     const session = await open();
     await assert.rejects(session.status(), { code: 'unsupported_version', message: /Upgrade the hub/ });
