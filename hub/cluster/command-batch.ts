@@ -22,18 +22,21 @@ import {
 export interface CommandBatch {
   /** The RFC 3339 timestamp for every log line in the batch. */
   readonly receivedAt: string;
+  /** See `HubState.plan`. */
+  readonly seed?: string | undefined;
   readonly commands: readonly Command[];
 }
 
 const batchSchema = z.object({
   v: z.int().min(1).max(COMMAND_VERSION),
   at: z.string().refine(isTimestamp, 'is not a valid time'),
+  seed: z.string().optional(),
   commands: z.array(commandSchema),
 });
 
 const LINE_FEED = Uint8Array.of(LF);
 
-export function encodeBatch({ receivedAt, commands }: CommandBatch): Uint8Array {
+export function encodeBatch({ receivedAt, seed, commands }: CommandBatch): Uint8Array {
   const contents: Uint8Array[] = [];
   const extractContent = (entry: AcceptedEntry): object => {
     contents.push(LINE_FEED, entry.content);
@@ -43,7 +46,7 @@ export function encodeBatch({ receivedAt, commands }: CommandBatch): Uint8Array 
     command.kind === 'publish' ? { ...command, entries: command.entries.map(extractContent) } : command,
   );
   return Buffer.concat([
-    Buffer.from(JSON.stringify({ v: COMMAND_VERSION, at: receivedAt, commands: strippedCommands })),
+    Buffer.from(JSON.stringify({ v: COMMAND_VERSION, at: receivedAt, seed, commands: strippedCommands })),
     ...contents,
   ]);
 }
@@ -82,7 +85,7 @@ export function decodeBatch(data: Uint8Array): CommandBatch {
       ? { ...command, entries: command.entries.map((entry) => ({ ...entry, content: readNextContent(entry.id) })) }
       : command,
   );
-  return { receivedAt: batch.at, commands: commands as readonly Command[] };
+  return { receivedAt: batch.at, seed: batch.seed, commands: commands as readonly Command[] };
 }
 
 export type ForwardedResult = CommandResult | HubError;

@@ -3,6 +3,7 @@
  * are idempotent, so the engine retries each one until it has a result or its deadline passes.
  */
 
+import { randomUUID } from 'node:crypto';
 import { HubError, onHubError } from '../../core/base/errors';
 import {
   resolveBatch,
@@ -263,6 +264,7 @@ export class RaftEngine {
 
 const toCommandBatch = (batch: readonly PendingCommand[]): CommandBatch => ({
   receivedAt: new Date().toISOString(),
+  seed: randomUUID(),
   commands: batch.map(({ command }) => command),
 });
 

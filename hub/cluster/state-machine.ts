@@ -173,7 +173,7 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
     const batch = cachedBatch?.data === data ? cachedBatch.batch : decodeBatch(data);
 
     const { store, state } = this.deps;
-    const plan = state.plan(batch.commands, batch.receivedAt, await this.createEntryLookup(batch));
+    const plan = state.plan(batch.commands, batch.receivedAt, await this.createEntryLookup(batch), batch.seed);
     if (plan.lines.length > 0) await store.append(plan.lines, 'lazily');
 
     // clients.json may be newer than the watermark. Replaying an old registration must not undo a later revocation,

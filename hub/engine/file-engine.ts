@@ -1,5 +1,6 @@
 /** The single-node engine, where the log file is the durable record: plan → write → fdatasync → commit → respond. */
 
+import { randomUUID } from 'node:crypto';
 import { HubError, onHubError } from '../../core/base/errors';
 import { dataFiles, RepairableError } from '../data-dir/data-directory';
 import { nodeDisk } from '../data-dir/disk';
@@ -111,7 +112,7 @@ class FileEngine {
     const entryKeys = getEntryKeys(commands);
     const existingEntries = await this.store.findEntries(entryKeys);
     const receivedAt = new Date(this.options.now()).toISOString();
-    return this.state.plan(commands, receivedAt, (key) => existingEntries.get(key));
+    return this.state.plan(commands, receivedAt, (key) => existingEntries.get(key), randomUUID());
   }
 
   /** If redacting fails, the commands fail with the same error, and the hub finishes the job on its next start. */

@@ -57,6 +57,7 @@ export interface ProjectLog {
   /** The IDs of the hidden versions that a restore has lost. See `hub/engine/lost-entries.ts`. */
   readonly awaitedIds?: readonly string[];
   readonly erasedLines: readonly HashGroup[];
+  readonly salt: string;
   /** The lines of a hidden guide hold back entries too. */
   readonly guideHolds?: readonly GuideHold[];
 }

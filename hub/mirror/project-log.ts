@@ -28,6 +28,7 @@ export async function readProjectLog(hub: HubContext, project: string, counts: L
     withheldIds,
     awaitedIds: hub.hiddenEntries.listAwaitedIds(project),
     erasedLines: listHashGroups(hub.engine.clients.table, project),
+    salt: hub.getSalt(project),
     guideHolds: hub.listGuideHolds(project),
   };
 }

@@ -55,6 +55,7 @@ import { ReadableImages } from '../server/image-routes';
 import { LastSeen } from '../server/last-seen';
 import { MirrorAdmin } from '../server/mirror-admin';
 import { PeopleAdmin } from '../server/people-admin';
+import { hasPermission } from '../server/permissions';
 import { RateLimiter } from '../server/rate-limiter';
 import { listReadableArchivedProjects, listReadableMirrors, findReadableHeldFiles } from '../server/readable-mirrors';
 import { RequestGate } from '../server/request-gate';
@@ -71,6 +72,7 @@ import { LeftoverReplies } from '../upgrade/leftover-replies';
 import { shareLists } from '../upgrade/share-lists';
 import { HubStats, type NodeSample, toNodeSamples, toPersonRows } from '../web-data/hub-stats';
 import { IndexService } from '../web-data/index-service';
+import { createSaltSource } from '../withholding/project-salts';
 import { listNodeAlerts } from '../worker/node-program';
 import { adminTokenPath, createAdminToken } from './admin-token';
 import { createControlActions, type RotatedToken } from './control-actions';
@@ -128,6 +130,7 @@ export class RunningHub {
   private webAddress: Readonly<Record<'cert' | 'origin', string | undefined>> | undefined;
   private readonly startedAt = getTimestamp();
   private readonly instanceId: string;
+  private readonly getSalt: HubContext['getSalt'];
   private readonly auth: Authenticator;
   private readonly feed: Feed;
   private readonly sessions: SessionTable;
@@ -153,6 +156,7 @@ export class RunningHub {
     const { log, config, crash, key, alerts, openedEngine } = deps;
     const { engine, hiddenEntries } = openedEngine;
     this.instanceId = deriveInstanceId(deps.nonce);
+    this.getSalt = createSaltSource(deps.key.key);
     this.adminToken = deps.adminToken;
     this.auth = new Authenticator(
       engine.clients,
@@ -285,6 +289,7 @@ export class RunningHub {
     const summary = new LogSummary(engine);
     const needsApproval = config.approveRegistrations;
     const context: HubContext = {
+      getSalt: this.getSalt,
       engine,
       hiddenEntries,
       summary,
@@ -562,6 +567,7 @@ export class RunningHub {
       held: findReadableHeldFiles(engine.clients, this.auth.getReadFilter(identity)),
       identity: toPublicIdentity(identity),
       access: this.auth.access(identity),
+      ...(identity.kind === 'client' && hasPermission(identity, 'publish') && { salt: this.getSalt(identity.project) }),
       ...(identity.kind === 'client' ? { sharing: engine.clients.listProjectUsers(identity.project) } : {}),
     };
     return { ...helloFields, etag: sha256Hex(JSON.stringify(helloFields)).slice(0, 32), time: getTimestamp() };

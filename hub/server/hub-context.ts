@@ -16,6 +16,7 @@ export interface HubContext {
   readonly summary: LogSummary;
   readonly lines: ProjectLines;
   readonly listGuideHolds: (project: string) => readonly GuideHold[];
+  readonly getSalt: (project: string) => string;
   readonly audit: AuditLog;
   readonly withheldRecorder: Pick<WithheldRecorder, 'recordHolds'>;
   readonly auth: Authenticator;

@@ -19,6 +19,7 @@ import {
   hashContent,
   type Cursor,
   encodeLine,
+  deriveNonce,
   encodeJsonString,
   type LineFields,
 } from '../../core/model/protocol/log-line';
@@ -116,10 +117,11 @@ export class HubState {
    * Plans a batch.
    * @param receivedAt the RFC 3339 timestamp for every line
    * @param lookUpEntry looks up an entry in the log as of {@link head}
+   * @param seed a random value for the lines' nonces. Only a batch in an old Raft log has none.
    */
-  plan(commands: readonly Command[], receivedAt: string, lookUpEntry: EntryLookup): Plan {
+  plan(commands: readonly Command[], receivedAt: string, lookUpEntry: EntryLookup, seed?: string): Plan {
     const previousHead = this.head;
-    const planner = new BatchPlanner(previousHead, this.nextSequence, this.clients, receivedAt, lookUpEntry);
+    const planner = new BatchPlanner(previousHead, this.nextSequence, this.clients, receivedAt, lookUpEntry, seed);
     const results = commands.map((command) => planner.apply(command));
     const { head, lines, redactedSequences } = planner;
     const clients = planner.clients === this.clients ? undefined : planner.clients;
@@ -159,6 +161,7 @@ class BatchPlanner {
     public clients: ClientTable,
     private readonly receivedAt: string,
     private readonly lookUpEntry: EntryLookup,
+    private readonly seed: string | undefined,
   ) {
     this.batchFirstSequence = nextSequence;
   }
@@ -328,7 +331,8 @@ class BatchPlanner {
     // List the fields explicitly, because spreading `entry` reduces the hub's publish throughput by about a tenth.
     const { id, type, content, origin, client, timestamp, meta, supersedes, mark } = entry;
     const received_at = this.receivedAt;
-    const line = { id, type, content, origin, client, timestamp, received_at, sequence, meta, supersedes, mark };
+    const nonce = this.seed === undefined ? undefined : deriveNonce(sha256, this.seed, sequence);
+    const line = { id, type, content, origin, client, timestamp, received_at, sequence, meta, supersedes, mark, nonce };
     const { bytes, digest, contentHash } = encodeLine(sha256, line, this.head.digest, this.batchFirstSequence);
     this.lines.push({ id, origin, sequence, type, digest, bytes });
     this.head = { sequence, digest };

@@ -129,7 +129,7 @@ export class Mirror {
               images,
             }
           : undefined,
-      log: { lines, withheldIds: this.withheldIds, erasedLines: [] },
+      log: { lines, withheldIds: this.withheldIds, erasedLines: [], salt: 'salt' },
       allowed: this.allowed,
     });
   }

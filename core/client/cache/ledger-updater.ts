@@ -6,9 +6,10 @@ import { isPlaceholder } from '../../model/entry/shared-versions';
 import type { WithheldVersion } from '../../model/entry/version-chains';
 import type { SequencedMark } from '../../model/sync/validate-incoming';
 import { applyRetraction } from '../outbox/apply-retraction';
-import { deriveVersionId } from '../outbox/build-version';
+import { listPossibleIds } from '../outbox/build-version';
 import type { Outbox } from '../outbox/outbox';
 import { createWithheldRecord, isRetracted, readLedger } from '../outbox/share-ledger';
+import { readSalts } from '../state/connection-file';
 
 export class LedgerUpdater {
   /** The IDs of the entries that are already in the ledger. */
@@ -38,11 +39,14 @@ export class LedgerUpdater {
    */
   async recordCachedEntries(projectEntries: readonly StoredEntry[], retractions: readonly Retraction[]): Promise<void> {
     const retractedIds = retractions.flatMap(({ ids }) => ids);
+    const salts = retractedIds.length === 0 ? [] : await readSalts(this.outbox.folder);
     const parents: WithheldVersion[] = [];
     const entries = projectEntries.map((entry) => {
       const { origin, type, sequence, supersedes } = entry;
       if (supersedes === undefined || retractedIds.length === 0) return entry;
-      const id = [supersedes, ...retractedIds].find((parentId) => deriveVersionId(entry, parentId) === entry.id);
+      const id = [supersedes, ...retractedIds].find((parentId) =>
+        listPossibleIds(entry, parentId, salts).includes(entry.id),
+      );
       if (id === undefined || id === supersedes) return entry;
       // The parent's sequence number is unknown. Reusing the entry's keeps the parent before it.
       parents.push({ origin, type, id, sequence, supersedes });

@@ -2,6 +2,7 @@
 
 import { type HubError, onHubError } from '../../base/errors';
 import { asHubError } from '../../machine/files/file-errors';
+import { withSalt } from '../../model/entry/salts';
 import type { Cursor } from '../../model/protocol/log-line';
 import { accessKey, formatPendingApproval } from '../../model/protocol/read-access';
 import type { EntriesPush } from '../../model/protocol/responses';
@@ -116,6 +117,8 @@ export class SyncSession {
     const { connection } = this.options;
     await connection.saveAddresses(session);
     await connection.saveMirrored(session);
+    const salts = withSalt(connection.value?.salts, session.hello.salt);
+    if (connection.value?.salts !== salts) await connection.save({ salts });
     const semantic_machine = session.hello.semantic_search?.machine;
     if (connection.value?.semantic_machine !== semantic_machine) await connection.save({ semantic_machine });
     const guides_machine = session.hello.guide_search?.machine;

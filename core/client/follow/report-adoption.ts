@@ -8,6 +8,7 @@ import path from 'node:path';
 import { HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { raceAbort, withTimeout } from '../../machine/deadline';
+import { withSalt } from '../../model/entry/salts';
 import { repositoryClientName } from '../../model/protocol/roles';
 import { checkForSecrets } from '../../model/protocol/secret-scanner';
 import { classifyResults } from '../../model/sync/outbox-batches';
@@ -34,7 +35,8 @@ async function sendReport({ paths, env, signal }: FetchContext): Promise<readonl
   return withSession(openProjectSession({ paths, env }, connection, CONNECT_TIMEOUT_MS, signal), async (session) => {
     signal.addEventListener('abort', () => session.terminate(), { once: true });
     const log = await readRuleLog(session, connection.project);
-    const { entries, notices } = await planAdoption({ root: paths.root, isRepository, isMerged: false }, log);
+    const salts = withSalt(connection.salts, session.hello.salt) ?? [];
+    const { entries, notices } = await planAdoption({ root: paths.root, isRepository, isMerged: false, salts }, log);
 
     // Bypass the outbox: by the time a queued report is sent, a teammate may have sent a newer one.
     for (const entry of entries) {

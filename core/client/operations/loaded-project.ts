@@ -11,8 +11,9 @@ import { getSourcePath } from '../../model/fields/parse';
 import type { EntryReference } from '../../model/lifecycle/references';
 import { getTextForms } from '../../stored-forms/shares/legacy-text';
 import { Catalog } from '../catalog/catalog';
+import { isWithheldText, type VersionedText } from '../outbox/build-version';
 import { assertVersionsReadable, readVersions, type VersionIndex } from '../outbox/entry-versions';
-import { listUnseenIds } from '../outbox/unseen-versions';
+import { findUnseen } from '../outbox/unseen-versions';
 import { type LocalEntry, readLocalEntries } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
 import { readEntryStates } from '../share-states/entry-states';
@@ -22,7 +23,7 @@ import { addRuleStates, type ProjectStates, readProjectEntryStates } from '../sh
 import { SharedTexts } from '../share-states/shared-texts';
 import { readIndexedVersions } from '../share-states/unsettled-states';
 import { VersionHistory } from '../share-states/version-base';
-import { isMirrored, readConnection } from '../state/connection-file';
+import { isMirrored, readConnection, readSalts } from '../state/connection-file';
 import { ensureHubFolder, findHubFolder, type HubFolder } from '../state/hub-folder';
 
 export interface CheckoutOptions {
@@ -106,7 +107,13 @@ export class LoadedProject {
     return folder === undefined ? Promise.resolve(new Map()) : readIndexedVersions(folder, this.project);
   });
 
-  readonly readUnseenIds = lazy(async () => listUnseenIds((await this.readVersions()).values()));
+  readonly readSalts = lazy(() => readSalts({ project: this.paths, env: this.options.env }));
+  readonly readUnseen = lazy(async () => findUnseen((await this.readVersions()).values(), await this.readSalts()));
+
+  /** Whether the hub withholds this very text, which is then never sent again. */
+  async isWithheld(text: VersionedText): Promise<boolean> {
+    return isWithheldText(text, await this.readVersions(), await this.readSalts());
+  }
 
   private readonly readAllEntries = lazy(() => readLocalEntries(this.paths, this.project));
 

@@ -123,7 +123,7 @@ async function renewEndedDraft(loaded: LoadedProject, step: Step): Promise<Step>
   const versions = (await loaded.readVersions()).get(base.id) ?? [];
   const newest = versions.slice(-1);
   if ((await SharedTexts.load(loaded.getFolder(), newest)).dropEndedDrafts(newest).length > 0) return step;
-  return { ...step, version: buildVersionInEffect({ ...version, id, versions }) };
+  return { ...step, version: buildVersionInEffect({ ...version, id, versions }, await loaded.readSalts()) };
 }
 
 const withDraft = (version: PublishedEntry, draft: string | undefined): PublishedEntry =>
@@ -187,7 +187,8 @@ class DraftMarker {
       // Sharing a draft's text again promotes it if it was merged. Otherwise, it stays a draft, even if the hub has
       // lost it.
       const takesEffect = draft !== undefined && (await this.isMerged(step, content, versions));
-      if (takesEffect) return { ...step, version: buildVersionInEffect({ ...version, versions }) };
+      if (takesEffect)
+        return { ...step, version: buildVersionInEffect({ ...version, versions }, await this.loaded.readSalts()) };
       return { ...step, version: withDraft(version, draft) };
     }
 

@@ -21,7 +21,6 @@ import { findDraftEnds, isWithdrawal } from '../../model/lifecycle/draft-ends';
 import { findReplacedReferences, findSuccessorReference, isSupersededBy } from '../../model/lifecycle/references';
 import { assertStatus } from '../../model/lifecycle/verdicts';
 import { VIA_NO_FILE } from '../history/provenance';
-import { isWithheldText } from '../outbox/build-version';
 import type { LocalEntry } from '../project/local-entries';
 import type { ProjectItem } from '../share-states/project-item';
 import { type SharedText, SharedTexts } from '../share-states/shared-texts';
@@ -135,10 +134,10 @@ async function planTakingEffect(
   const content = draft && select(draft);
   if (draft === undefined || content === undefined) return undefined;
   const text = { id: draft.id, type, content, versions };
-  if (isWithheldText(text, await loaded.readVersions())) throw new HubError('invalid', 'This text was retracted.');
+  if (await loaded.isWithheld(text)) throw new HubError('invalid', 'This text was retracted.');
   const isInFile = item.location !== undefined && item.newerVersion === undefined && state !== 'deleted';
   const version = {
-    ...buildVersionInEffect(text),
+    ...buildVersionInEffect(text, await loaded.readSalts()),
     meta: { tool: ACCEPT_TOOL, ...(!isInFile && { via: VIA_NO_FILE }) },
   };
   return { ...toSendingStep(item, version), location: isInFile ? item.location : undefined, takesEffectNow: true };

@@ -11,6 +11,7 @@ import { lazy } from '../../base/lazy';
 import { sha256Hex } from '../../machine/files/sha256';
 import { isBehindDefaultBranch } from '../../machine/git/default-branch';
 import type { PublishedEntry } from '../../model/entry/entry';
+import type { Salts } from '../../model/entry/salts';
 import { JOB_TOOL } from '../../model/entry/stage';
 import { setStatusField } from '../../model/fields/edit';
 import { REMOVED_STATUS } from '../../model/lifecycle/verdicts';
@@ -44,8 +45,8 @@ export interface MergePlan extends Plan {
   readonly notices: readonly string[];
 }
 
-function buildNextVersion(item: ProjectItem, content = item.content ?? ''): PublishedEntry {
-  const version = buildVersion({ ...item, content, legacyContents: undefined }, new Date());
+function buildNextVersion(item: ProjectItem, salts: Salts, content = item.content ?? ''): PublishedEntry {
+  const version = buildVersion({ ...item, content, legacyContents: undefined }, salts, new Date());
   return { ...version, meta: { ...version.meta, tool: JOB_TOOL } };
 }
 
@@ -65,7 +66,7 @@ class MergePlanner {
   /** @returns undefined if there is nothing to send, or sending isn't safe */
   async planVersion(item: ProjectItem): Promise<PublishedEntry | undefined> {
     if (item.state === 'deleted') return this.planRemoval(item);
-    return (await this.shouldShare(item)) ? buildNextVersion(item) : undefined;
+    return (await this.shouldShare(item)) ? buildNextVersion(item, await this.loaded.readSalts()) : undefined;
   }
 
   private async shouldShare(item: ProjectItem): Promise<boolean> {
@@ -93,7 +94,8 @@ class MergePlanner {
     const isDoubtful =
       (await this.mayRepeatRetractedText(item, lastCommit.sha256)) || (await this.isPrivateEdit(item, lastCommit));
     const text = isDoubtful ? await history.readNewestText(item.versions, item) : sendableContent;
-    return text === undefined ? undefined : buildNextVersion(item, setStatusField(text, REMOVED_STATUS));
+    if (text === undefined) return undefined;
+    return buildNextVersion(item, await this.loaded.readSalts(), setStatusField(text, REMOVED_STATUS));
   }
 
   /** Whether a committed text was never shared, and its file was private then. */
@@ -155,7 +157,7 @@ class MergePlanner {
    */
   private async mayRepeatRetractedText({ versions }: ProjectItem, textHash: string): Promise<boolean> {
     if (versions.some(({ sha256 }) => sha256 === textHash)) return false;
-    return versions.some(({ redacted }) => redacted === true) || (await this.loaded.readUnseenIds()).size > 0;
+    return versions.some(({ redacted }) => redacted === true) || (await this.loaded.readUnseen()).ids.size > 0;
   }
 }
 

@@ -5,11 +5,12 @@
 
 import type { PublishedEntry } from '../../model/entry/entry';
 import { isRuleEntryId } from '../../model/entry/rule-id';
+import type { Salts } from '../../model/entry/salts';
 import { MERGE_TOOL } from '../../model/entry/stage';
 import { findSecret } from '../../model/protocol/secret-scanner';
 import { getTextForms } from '../../stored-forms/shares/legacy-text';
 import { VIA_NO_FILE } from '../history/provenance';
-import { buildVersion, isWithheldText } from '../outbox/build-version';
+import { buildVersion, isWithheldText, type VersionedText } from '../outbox/build-version';
 import type { VersionIndex } from '../outbox/entry-versions';
 import { type DraftEntry, listDrafts, MergedTexts } from '../share-states/drafts';
 import type { Plan, Step } from './change';
@@ -19,17 +20,24 @@ import type { LoadedProject } from './loaded-project';
  * Builds a new version that repeats a draft's text without being a draft, which puts that text into effect. If the text
  * looks like a secret, its author has already allowed it.
  */
-export const buildVersionInEffect = (text: Parameters<typeof buildVersion>[0]): PublishedEntry => ({
-  ...buildVersion(text, new Date(), { restates: true }),
+export const buildVersionInEffect = (text: VersionedText, salts: Salts): PublishedEntry => ({
+  ...buildVersion(text, salts, new Date(), { restates: true }),
   ...(findSecret(text.content) !== undefined && { allow_secret: true }),
 });
 
-function toPromotion({ type, title, versions, merged }: DraftEntry, index: VersionIndex): Step | undefined {
+function toPromotion(
+  { type, title, versions, merged }: DraftEntry,
+  index: VersionIndex,
+  salts: Salts,
+): Step | undefined {
   const id = versions.at(-1)?.id;
   if (merged === undefined || id === undefined) return undefined;
   const text = { id, type, content: merged.content, versions };
-  if (isWithheldText(text, index)) return undefined;
-  const version = { ...buildVersionInEffect(text), meta: { tool: MERGE_TOOL, via: merged.meta?.via ?? VIA_NO_FILE } };
+  if (isWithheldText(text, index, salts)) return undefined;
+  const version = {
+    ...buildVersionInEffect(text, salts),
+    meta: { tool: MERGE_TOOL, via: merged.meta?.via ?? VIA_NO_FILE },
+  };
   return { id, type, title, version, base: { id, isRetracted: false }, takesEffectNow: true };
 }
 
@@ -52,7 +60,8 @@ export async function planPromotions(loaded: LoadedProject, { isMerged = false }
   const drafts = await listDrafts(folder, loaded.project, isMerged ? openFiles : undefined);
   // `planMergedRules` publishes the rules from the files, with the commit that they are from.
   const promotable = isMerged ? drafts.filter(({ id }) => !isRuleEntryId(id)) : drafts;
-  const steps = promotable.map((draft) => toPromotion(draft, index)).filter((step) => step !== undefined);
+  const salts = await loaded.readSalts();
+  const steps = promotable.map((draft) => toPromotion(draft, index, salts)).filter((step) => step !== undefined);
   if (steps.length === 0) return { steps };
 
   // An entry's text stays the same when its file becomes private.

@@ -140,7 +140,7 @@ async function addRetirements(loaded: LoadedProject, steps: readonly Step[], pol
     // The retired entry's whole text was to be sent anyway, and now says that the entry is superseded.
     const item = await loaded.requireItem(id);
     const retiredText = { ...item, content: contents.after, legacyContents: undefined };
-    const version = buildVersion(retiredText, new Date());
+    const version = buildVersion(retiredText, await loaded.readSalts(), new Date());
     stepsById.set(id, { ...plannedStep, edit, contents, awaitedId, version });
   }
   return [...stepsById.values()];
@@ -239,7 +239,7 @@ export async function planEditShare(
   const itemSteps: Step[] = [];
   for (const item of items) {
     const itemWithText = await addText(item);
-    const version = buildVersion(itemWithText, new Date());
+    const version = buildVersion(itemWithText, await loaded.readSalts(), new Date());
     itemSteps.push(toBulkStep(item, version));
   }
 
@@ -255,7 +255,7 @@ const isAddition = (item: ProjectItem): boolean =>
 
 export function planPublication({ type, content }: Change<'publish'>): Plan {
   const text = { id: uuid(), type, content: removeEntryComments(normalizeContent(content)), versions: [] };
-  const version = { ...buildVersion(text, new Date()), meta: { via: VIA_NO_FILE } };
+  const version = { ...buildVersion(text, [], new Date()), meta: { via: VIA_NO_FILE } };
   checkPublishedEntry(version);
   return { steps: [toVersionStep(version)] };
 }

@@ -15,7 +15,7 @@ import { setStatusField } from '../../model/fields/edit';
 import { assertStatus, REMOVED_STATUS } from '../../model/lifecycle/verdicts';
 import { formatDeletedRuleEntry } from '../../rules/formats/rule-entry';
 import { VIA_NO_FILE } from '../history/provenance';
-import { buildVersion, isWithheldText } from '../outbox/build-version';
+import { buildVersion } from '../outbox/build-version';
 import { isQueuedFromElsewhere, type ItemLocation, type ProjectItem } from '../share-states/project-item';
 import { SharedTexts } from '../share-states/shared-texts';
 import { isFromOwnFile } from '../share-states/version-base';
@@ -130,9 +130,9 @@ async function planSharedText(
 ): Promise<Step> {
   const { id, versions } = item;
   const text = { id: isRuleEntryId(id) ? id : (versions.at(-1)?.id ?? id), type: item.type, content, versions };
-  if (isWithheldText(text, await loaded.readVersions())) throw new HubError('invalid', 'This text was retracted.');
+  if (await loaded.isWithheld(text)) throw new HubError('invalid', 'This text was retracted.');
 
-  const repeatedText = buildVersion(text, new Date(), { restates: true });
+  const repeatedText = buildVersion(text, await loaded.readSalts(), new Date(), { restates: true });
   const version = hasFile ? repeatedText : { ...repeatedText, meta: { via: VIA_NO_FILE } };
   return { ...toSendingStep(item, version), location: undefined };
 }

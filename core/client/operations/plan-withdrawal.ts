@@ -9,6 +9,7 @@ import { HubError } from '../../base/errors';
 import { shellCommand } from '../../base/shell-quote';
 import { addBacklogMark } from '../../model/entry/backlog';
 import { getPersonName, getTitle } from '../../model/entry/entry';
+import type { Salts } from '../../model/entry/salts';
 import { WITHDRAW_TOOL } from '../../model/entry/stage';
 import { formatBranch } from '../../model/entry/stage-notes';
 import { toSingleLine } from '../../model/entry/untrusted-text';
@@ -41,10 +42,10 @@ function listWithdrawable({ received, openDrafts }: DraftEntry, branch: string |
     );
 }
 
-function toWithdrawal({ id, versions }: DraftEntry, draft: Version): Step {
+function toWithdrawal({ id, versions }: DraftEntry, draft: Version, salts: Salts): Step {
   const { type, content } = draft;
   const version = addBacklogMark({
-    ...buildVersionInEffect({ id, type, content, versions }),
+    ...buildVersionInEffect({ id, type, content, versions }, salts),
     meta: { tool: WITHDRAW_TOOL, via: VIA_NO_FILE, draft: getBranch(draft) },
   });
   return { id, type, title: getTitle(content), version, base: { id: versions.at(-1)?.id ?? id, isRetracted: false } };
@@ -84,15 +85,16 @@ export async function planWithdrawal(
     throw new HubError('bad_data', `${name} has no draft to withdraw${place}.`, { advice });
   }
 
+  const salts = await loaded.readSalts();
   const retirements: Step[] = [];
   for (const other of entries) {
     if (other === entry) continue;
     const last = listWithdrawable(other, getBranch(draft)).at(-1);
-    if (last !== undefined && isSupersededBy(last.content, ids)) retirements.push(toWithdrawal(other, last));
+    if (last !== undefined && isSupersededBy(last.content, ids)) retirements.push(toWithdrawal(other, last, salts));
   }
 
   return {
-    steps: [toWithdrawal(entry, draft), ...retirements],
+    steps: [toWithdrawal(entry, draft, salts), ...retirements],
     draft: {
       title: getTitle(draft.content),
       number: entry.number,

@@ -22,13 +22,14 @@ import {
 } from '../../model/context-files/section-notes';
 import { getTitle, type PublishedEntry } from '../../model/entry/entry';
 import { isRuleEntryId } from '../../model/entry/rule-id';
+import type { Salts } from '../../model/entry/salts';
 import { isOwnRetraction, formatRetractionAdvice } from '../../model/entry/shared-versions';
 import { getDeclaredStage } from '../../model/entry/status';
 import { toSingleLine } from '../../model/entry/untrusted-text';
 import { setField } from '../../model/fields/edit';
 import { getField } from '../../model/fields/parse';
 import { listForms, type TextForms } from '../../stored-forms/shares/legacy-text';
-import { buildVersion, isWithheldText } from '../outbox/build-version';
+import { buildVersion } from '../outbox/build-version';
 import { formatOverwriteAdvice } from '../outbox/entry-versions';
 import { wasRetracted } from '../outbox/share-ledger';
 import { stripFields } from '../outbox/strip-fields';
@@ -75,7 +76,8 @@ export function toVersionStep(version: PublishedEntry): Step {
   return { id, type, title: getTitle(content), version };
 }
 
-const toTextStep = (item: ItemWithText): Step => toSendingStep(item, buildVersion(item, new Date()));
+const toTextStep = (item: ItemWithText, salts: Salts): Step =>
+  toSendingStep(item, buildVersion(item, salts, new Date()));
 
 const quote = ({ title }: ProjectItem): string => `"${toSingleLine(title)}"`;
 
@@ -105,7 +107,7 @@ export async function planWholeText(
   if (blocker !== undefined && !isJustAdded)
     return { ...toStep(item), refusal: { code: 'bad_data', problem: blocker } };
 
-  const step = toTextStep(item);
+  const step = toTextStep(item, await loaded.readSalts());
   if (step.refusal !== undefined) return step;
   const repeatsNewest = step.version?.id === versions.at(-1)?.id;
   if (repeatsNewest && state !== 'retracted') return step;
@@ -135,8 +137,7 @@ export async function planWholeText(
 async function hasRetractedText(loaded: LoadedProject, item: ItemWithText): Promise<boolean> {
   if (isRevertedToRetracted(item)) return true;
   if (item.versions.length === 0) return false;
-  const versionIndex = await loaded.readVersions();
-  return isWithheldText(item, versionIndex);
+  return loaded.isWithheld(item);
 }
 
 function wouldDiscardNewest(item: ProjectItem): boolean {
@@ -187,11 +188,15 @@ async function planAfterRetraction(
   const { id, versions } = item;
   const newestId = versions.at(-1)?.id ?? '';
   const isOwn = isOwnRetraction(versions) && (await loaded.knewOfRetraction(newestId));
-  if (isDeliberate && (shouldReplace || isOwn)) return toTextStep(item);
+  if (isDeliberate && (shouldReplace || isOwn)) return toTextStep(item, await loaded.readSalts());
   const problem = `${nameRetracted(id)} was retracted, so your text wasn't shared.`;
   const advice = formatRetractionAdvice(id, versions);
   if (!isDeliberate) return { ...toStep(item), refusal: { problem, advice, code: 'invalid' } };
-  return { ...toTextStep(item), question: 'reshare', refusal: { problem, advice, code: 'id_conflict' } };
+  return {
+    ...toTextStep(item, await loaded.readSalts()),
+    question: 'reshare',
+    refusal: { problem, advice, code: 'id_conflict' },
+  };
 }
 
 /**
@@ -202,7 +207,7 @@ async function planRepeatingTextInEffect(loaded: LoadedProject, item: ItemWithTe
   if (item.isColleagues !== true) return undefined;
   const texts = await SharedTexts.load(loaded.getFolder(), item.versions);
   const versions = texts.dropLastDrafts(item.versions);
-  const version = buildVersion({ ...item, versions }, new Date());
+  const version = buildVersion({ ...item, versions }, await loaded.readSalts(), new Date());
   if (version.id !== versions.at(-1)?.id) return undefined;
   const hasDraft = texts.dropEndedDrafts(item.versions).length > versions.length;
   const step = toSendingStep(item, version);
@@ -234,7 +239,7 @@ export async function planPartialChange(loaded: LoadedProject, change: PartialCh
     return { ...step, held: `${nameRetracted(id)} was retracted, so this change wasn't shared.` };
   if (blocker !== undefined) return { ...step, refusal: { code: 'bad_data', problem: blocker } };
 
-  const version = buildVersion({ ...item, legacyContents: undefined, ...after }, new Date());
+  const version = buildVersion({ ...item, legacyContents: undefined, ...after }, await loaded.readSalts(), new Date());
   let sendingStep = toSendingStep(item, version);
   if (leftOutSections !== undefined) {
     sendingStep = { ...sendingStep, warning: formatLeftOutNotice(item.title, leftOutSections) };
@@ -242,8 +247,7 @@ export async function planPartialChange(loaded: LoadedProject, change: PartialCh
   // The change has undone an earlier change that readers never got.
   if (version.id === versions.at(-1)?.id) return step;
 
-  const unseenIds = await loaded.readUnseenIds();
-  const recognizedVersions = recognizeUnseenVersion(item, after.content, unseenIds);
+  const recognizedVersions = recognizeUnseenVersion(item, after.content, await loaded.readUnseen());
   if (isRevertedToRetracted(item) || wasRetracted(recognizedVersions, sha256Hex(after.content)))
     return { ...step, held: `${nameRetracted(id)} has text that was retracted, so this change wasn't shared.` };
   if (state === 'shared' || state === 'pending') return sendingStep;
@@ -314,7 +318,7 @@ async function applyToSharedText(
   if (getDeclaredStage({ type, content }) !== getDeclaredStage({ type, content: after.content })) return undefined;
 
   const text = { id: newest.id, type, content, versions };
-  return isWithheldText(text, await loaded.readVersions()) ? undefined : buildVersion(text, new Date());
+  return (await loaded.isWithheld(text)) ? undefined : buildVersion(text, await loaded.readSalts(), new Date());
 }
 
 /** Returns the text in effect and the drafts that follow it, if a change to any of them may be sent. */

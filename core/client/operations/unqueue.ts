@@ -12,6 +12,7 @@ import { isSupersededBy } from '../../model/lifecycle/references';
 import { buildVersion } from '../outbox/build-version';
 import { type EntryVersion, readVersions, type VersionIndex } from '../outbox/entry-versions';
 import { Outbox } from '../outbox/outbox';
+import { readSalts } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
 import { findPreviousStatus } from './superseded-entries';
 
@@ -98,7 +99,7 @@ async function undoRetirement(
   }
 
   // The retirement may have taken the place of other queued text, which is still to be sent.
-  const version = buildVersion({ id, type, content, versions }, new Date());
+  const version = buildVersion({ id, type, content, versions }, await readSalts(outbox.folder), new Date());
   const restored = meta === undefined ? version : { meta, ...version };
   const source = retirement.queued_from;
   await outbox.add([source === undefined ? restored : { ...restored, queued_from: source }]);

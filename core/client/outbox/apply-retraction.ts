@@ -11,7 +11,7 @@ import { getRuleEntryId } from '../../model/entry/rule-id';
 import { formatRetractionAdvice } from '../../model/entry/shared-versions';
 import type { RejectedResult } from '../../model/sync/outbox-batches';
 import { readBranchHistory } from '../history/entry-history';
-import { readProjectName } from '../state/connection-file';
+import { readProjectName, readSalts } from '../state/connection-file';
 import { readVersions } from './entry-versions';
 import { collectVersionIds, type Outbox } from './outbox';
 import { hasUnseenSuccessor } from './unseen-versions';
@@ -30,6 +30,7 @@ async function findEditsOfUnseen(outbox: Outbox, ids: readonly string[]): Promis
   const project = await readProjectName(paths, env, () => undefined);
   const history = await readBranchHistory(paths, project, [...new Set(edits.map(({ type }) => type))]);
 
+  const unseen = { ids: new Set(unseenIds), salts: await readSalts(outbox.folder) };
   const directEdits = edits.filter(({ id, type, supersedes = '' }) => {
     const ruleId = getRuleEntryId(id);
     if (ruleId !== undefined) return unseenIds.some((unseenId) => getRuleEntryId(unseenId) === ruleId);
@@ -39,7 +40,7 @@ async function findEditsOfUnseen(outbox: Outbox, ids: readonly string[]): Promis
       .flatMap((version) => history?.texts.get(version.id)?.commits ?? [])
       .map(({ content }) => content);
     const earlierVersions = chain.slice(0, chain.findIndex((version) => version.id === supersedes) + 1);
-    return hasUnseenSuccessor({ id, type, versions: earlierVersions }, texts, new Set(unseenIds));
+    return hasUnseenSuccessor({ id, type, versions: earlierVersions }, texts, unseen);
   });
 
   const directIds = directEdits.map(({ id }) => id);

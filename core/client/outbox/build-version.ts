@@ -5,13 +5,14 @@ import { deriveRevisionId } from '../../model/context-files/model';
 import type { EntryType, PublishedEntry } from '../../model/entry/entry';
 import { toEntryTimestamp } from '../../model/entry/entry-time';
 import { getRuleEntryId, isRuleEntryId, toRuleVersionId } from '../../model/entry/rule-id';
+import { addSalt, listSaltedForms, type Salts } from '../../model/entry/salts';
 import { getTextAsShared, listForms, type TextForms } from '../../stored-forms/shares/legacy-text';
 import { VIA_NO_FILE } from '../history/provenance';
 import { type SharedRecord, wasRetracted } from './share-ledger';
 
 type VersionText = Pick<PublishedEntry, 'id' | 'type' | 'content'>;
 
-interface VersionedText extends TextForms {
+export interface VersionedText extends TextForms {
   /** The ID in the file, or that of a rule's first version. */
   readonly id: string;
   readonly type: EntryType;
@@ -21,13 +22,20 @@ interface VersionedText extends TextForms {
   readonly versions: readonly Omit<SharedRecord, 'sequence'>[];
 }
 
-/** The same change to the same version gets the same ID on every machine, so the hub stores it once. */
-export function deriveVersionId({ id, type, content }: VersionText, supersedes: string): string {
+function hashVersion({ id, type }: VersionText, supersedes: string, content: string): string {
   const ruleId = getRuleEntryId(id);
   return ruleId === undefined
     ? deriveRevisionId({ supersedes, type, content }, sha256)
     : toRuleVersionId(ruleId, supersedes, content, sha256Hex);
 }
+
+/** The same change to the same version gets the same ID on every machine, so the hub stores it once. */
+export const deriveVersionId = (text: VersionText, supersedes: string, salts: Salts): string =>
+  hashVersion(text, supersedes, addSalt(text.content, salts));
+
+/** Lists the IDs that a stored version with this text may have. */
+export const listPossibleIds = (text: VersionText, supersedes: string, salts: Salts): readonly string[] =>
+  listSaltedForms(text.content, salts).map((content) => hashVersion(text, supersedes, content));
 
 /**
  * Returns the ID that the next version supersedes. A fresh clone never receives a retracted version, so such a version
@@ -39,8 +47,13 @@ function getBaseId({ id, versions }: VersionedText): string {
 }
 
 /** Builds the version that follows `supersedes`, whatever the entry's newest version is. */
-export const buildSuccessor = (text: VersionText, supersedes: string, timestamp: string): PublishedEntry => ({
-  id: deriveVersionId(text, supersedes),
+export const buildSuccessor = (
+  text: VersionText,
+  supersedes: string,
+  salts: Salts,
+  timestamp: string,
+): PublishedEntry => ({
+  id: deriveVersionId(text, supersedes, salts),
   type: text.type,
   content: text.content,
   timestamp,
@@ -52,7 +65,7 @@ export const buildSuccessor = (text: VersionText, supersedes: string, timestamp:
  * as a duplicate.
  * @param restates builds a new version even then, to say something new about the same text
  */
-export function buildVersion(text: VersionedText, now: Date, { restates = false } = {}): PublishedEntry {
+export function buildVersion(text: VersionedText, salts: Salts, now: Date, { restates = false } = {}): PublishedEntry {
   const { id, type, content, versions } = text;
   const firstVersion = { id, type, content, timestamp: toEntryTimestamp(text, now) };
   const newest = versions.at(-1);
@@ -73,20 +86,18 @@ export function buildVersion(text: VersionedText, now: Date, { restates = false 
   const isKnownId = versions.some((version) => version.id === id || version.supersedes === id);
   const isRenamed = !isKnownId && !isRuleEntryId(id);
   if (isRenamed) return { ...firstVersion, supersedes: newest.id };
-  return buildSuccessor(text, getBaseId(text), now.toISOString());
+  return buildSuccessor(text, getBaseId(text), salts, now.toISOString());
 }
 
 /**
  * Whether the hub withholds this very text, which is then never sent again.
  * @param knownIds the IDs of all versions. A fresh clone knows only the ID of a retracted edit.
  */
-export function isWithheldText(text: VersionedText, knownIds: Pick<ReadonlySet<string>, 'has'>): boolean {
+export function isWithheldText(text: VersionedText, knownIds: Pick<ReadonlySet<string>, 'has'>, salts: Salts): boolean {
   if (text.versions.length === 0) return false;
   const sharedText = getTextAsShared(text, text.versions);
   if (wasRetracted(text.versions, sha256Hex(sharedText))) return true;
   const baseId = getBaseId(text);
-  return listForms(text).some((content) => {
-    const versionId = deriveVersionId({ ...text, content }, baseId);
-    return knownIds.has(versionId);
-  });
+  const ids = listForms(text).flatMap((content) => listPossibleIds({ ...text, content }, baseId, salts));
+  return ids.some((id) => knownIds.has(id));
 }

@@ -29,6 +29,7 @@ import { removeField } from '../../model/fields/edit';
 import { isDraft } from '../../model/lifecycle/lifecycle';
 import type { RejectedResult, SharedResult } from '../../model/sync/outbox-batches';
 import { assertNotTracked } from '../project/hub-directory';
+import { readSalts } from '../state/connection-file';
 import { type HubFolder, backUpFolderFiles, createHubFolder } from '../state/hub-folder';
 import type { SignedFile, SignedLines } from '../state/signed-file';
 import { omitSource } from './queued-source';
@@ -223,6 +224,7 @@ export class Outbox {
     const pendingById = new Map(contents.pendingById);
     const tombstonesByReplacement = new Map(groupBy(contents.replacedVersions, ({ replacement }) => replacement));
 
+    const salts = await readSalts(this.folder);
     const queuedEntries: PublishedEntry[] = [];
     for (const edit of entries) {
       let entry = edit;
@@ -236,7 +238,7 @@ export class Outbox {
         unsentById.delete(old.id);
         pendingById.delete(old.id);
         tombstonesByReplacement.delete(old.id);
-        entry = takePlaceOf(old, entry);
+        entry = takePlaceOf(old, entry, salts);
       }
       if (tombstones.length > 0) {
         const replacedVersions = tombstones.map((tombstone) => ({ ...tombstone, replacement: entry.id }));

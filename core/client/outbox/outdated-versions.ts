@@ -12,6 +12,7 @@ import { MAX_SYNC_IDS } from '../../base/limits';
 import { DAY_MS } from '../../base/units';
 import { sha256Hex } from '../../machine/files/sha256';
 import { isEntryType, type PublishedEntry } from '../../model/entry/entry';
+import type { Salts } from '../../model/entry/salts';
 import { buildVersionChains } from '../../model/entry/version-chains';
 import { isWithdrawal } from '../../model/lifecycle/draft-ends';
 import { isDraft } from '../../model/lifecycle/lifecycle';
@@ -19,7 +20,7 @@ import type { Cursor } from '../../model/protocol/log-line';
 import { findSecret } from '../../model/protocol/secret-scanner';
 import type { RejectedResult } from '../../model/sync/outbox-batches';
 import { findVersionConflicts, type HubVersion, type VersionConflicts } from '../../model/sync/version-conflicts';
-import { readProjectName } from '../state/connection-file';
+import { readProjectName, readSalts } from '../state/connection-file';
 import type { HubSession } from '../transport/hub-session';
 import { readSyncPages } from '../transport/sync-pages';
 import { applyRetraction } from './apply-retraction';
@@ -82,9 +83,9 @@ function areUnrelated(entries: readonly PublishedEntry[], ledger: Ledger): boole
 }
 
 /** Builds a version that repeats one of the hub's. A draft stays a draft, and a withdrawal a withdrawal. */
-function buildRepetition(version: HubVersion): PublishedEntry {
+function buildRepetition(version: HubVersion, salts: Salts): PublishedEntry {
   const { id, timestamp, meta = {} } = version;
-  const repetition = buildSuccessor(version, id, timestamp);
+  const repetition = buildSuccessor(version, id, salts, timestamp);
   if (meta.draft === undefined) return repetition;
   return { ...repetition, meta: isWithdrawal(version) ? meta : { draft: meta.draft } };
 }
@@ -129,6 +130,7 @@ export class OutdatedVersions {
     this.trackIds([...replacedIds, ...pendingEntries.flatMap(({ id, supersedes = id }) => [id, supersedes])]);
     await this.catchUp(replacedIds, undefined).catch(onHubError(() => undefined, 'forbidden'));
 
+    const salts = await readSalts(outbox.folder);
     const replacedById = groupBy(replacedVersions, ({ replacement }) => replacement);
     for (const edit of pendingEntries) {
       const original = this.findNewestOnHub(replacedById.get(edit.id) ?? []);
@@ -136,9 +138,12 @@ export class OutdatedVersions {
       const isAlreadyOnHub = original.id === edit.id && original.content === edit.content;
       if (isAlreadyOnHub) continue;
 
-      const rebased = rebaseVersion(edit, original.id);
+      const rebased = rebaseVersion(edit, original.id, salts);
       const drafts = pendingEntries.filter(({ supersedes }) => supersedes === edit.id);
-      await outbox.unqueue([edit, ...drafts], [rebased, ...drafts.map((draft) => rebaseVersion(draft, rebased.id))]);
+      await outbox.unqueue(
+        [edit, ...drafts],
+        [rebased, ...drafts.map((draft) => rebaseVersion(draft, rebased.id, salts))],
+      );
       outbox.options.onNotice?.(
         `The hub already had the earlier text as #${original.sequence}, so your edit is a new version. To erase both: ctx retract ${original.id}`,
       );
@@ -266,7 +271,7 @@ export class OutdatedVersions {
       // Only the author may approve sharing a secret, so don't resend another machine's text if it contains a secret.
       const hasSecret = findSecret(newerVersion.content) !== undefined;
       if (hasSecret) rejections.push(...entries.map((entry) => createRejection(entry, entry.id)));
-      else await this.outbox.add([buildRepetition(newerVersion)]);
+      else await this.outbox.add([buildRepetition(newerVersion, await readSalts(this.outbox.folder))]);
     }
     return rejections;
   }

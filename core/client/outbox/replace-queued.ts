@@ -5,7 +5,8 @@
  */
 
 import type { PublishedEntry } from '../../model/entry/entry';
-import { deriveVersionId } from './build-version';
+import type { Salts } from '../../model/entry/salts';
+import { deriveVersionId, listPossibleIds } from './build-version';
 
 /** The tombstone of a queued version that an edit has replaced. */
 export interface ReplacedVersion {
@@ -16,17 +17,17 @@ export interface ReplacedVersion {
 }
 
 /** Makes an entry the version after `supersedes`. */
-export function rebaseVersion(entry: PublishedEntry, supersedes: string): PublishedEntry {
+export function rebaseVersion(entry: PublishedEntry, supersedes: string, salts: Salts): PublishedEntry {
   // A renamed entry without an ID comment has its own ID, by which its file finds it.
-  const hasOwnId =
-    entry.supersedes === undefined ? entry.id !== supersedes : entry.id !== deriveVersionId(entry, entry.supersedes);
-  return { ...entry, id: hasOwnId ? entry.id : deriveVersionId(entry, supersedes), supersedes };
+  const usualIds = entry.supersedes === undefined ? [supersedes] : listPossibleIds(entry, entry.supersedes, salts);
+  const hasOwnId = !usualIds.includes(entry.id);
+  return { ...entry, id: hasOwnId ? entry.id : deriveVersionId(entry, supersedes, salts), supersedes };
 }
 
 /** Gives an edit the position of the queued version that it supersedes. */
-export function takePlaceOf(queuedEntry: PublishedEntry, edit: PublishedEntry): PublishedEntry {
-  if (queuedEntry.supersedes !== undefined) return rebaseVersion(edit, queuedEntry.supersedes);
+export function takePlaceOf(queuedEntry: PublishedEntry, edit: PublishedEntry, salts: Salts): PublishedEntry {
+  if (queuedEntry.supersedes !== undefined) return rebaseVersion(edit, queuedEntry.supersedes, salts);
   const { supersedes: _, ...firstVersion } = edit;
-  const hasOwnId = edit.id !== deriveVersionId(edit, queuedEntry.id);
+  const hasOwnId = !listPossibleIds(edit, queuedEntry.id, salts).includes(edit.id);
   return { ...firstVersion, id: hasOwnId ? edit.id : queuedEntry.id, timestamp: queuedEntry.timestamp };
 }

@@ -15,6 +15,7 @@ import {
   type RejectedResult,
   selectNextBatch,
 } from '../../model/sync/outbox-batches';
+import { readSalts } from '../state/connection-file';
 import type { HubSession } from '../transport/hub-session';
 import type { Outbox } from './outbox';
 import { OutdatedVersions } from './outdated-versions';
@@ -142,7 +143,8 @@ async function requeueIdConflicts(outbox: Outbox, outcome: BatchOutcome): Promis
   if (conflicts.length === 0) return outcome;
 
   const firstVersions = conflicts.map(({ entry }) => entry);
-  const laterVersions = firstVersions.map((entry) => rebaseVersion(entry, entry.id));
+  const salts = await readSalts(outbox.folder);
+  const laterVersions = firstVersions.map((entry) => rebaseVersion(entry, entry.id, salts));
   await outbox.unqueue(firstVersions, laterVersions);
   const rejectedResults = outcome.rejectedResults.filter(({ entry }) => !firstVersions.includes(entry));
   return { ...outcome, rejectedResults };

@@ -8,8 +8,9 @@
 
 import { sha256Hex } from '../../machine/files/sha256';
 import type { EntryType } from '../../model/entry/entry';
+import type { Salts } from '../../model/entry/salts';
 import { isPlaceholder } from '../../model/entry/shared-versions';
-import { deriveVersionId } from './build-version';
+import { listPossibleIds } from './build-version';
 import type { EntryVersion } from './entry-versions';
 import { createWithheldRecord } from './share-ledger';
 
@@ -20,18 +21,22 @@ interface VersionedEntry {
   readonly versions: readonly EntryVersion[];
 }
 
+export interface Unseen {
+  readonly ids: ReadonlySet<string>;
+  readonly salts: Salts;
+}
+
 /**
  * Lists the IDs of withheld versions that this folder never received, and can't connect to any entry. The ledger has a
  * placeholder with the sequence number 0 for each.
  */
-export const listUnseenIds = (chains: Iterable<readonly EntryVersion[]>): ReadonlySet<string> =>
-  new Set(
-    [...chains]
-      .filter(([first]) => first?.sequence === 0)
-      .flat()
-      .filter(({ sequence }) => sequence === 0)
-      .map(({ id }) => id),
-  );
+export function findUnseen(chains: Iterable<readonly EntryVersion[]>, salts: Salts): Unseen {
+  const placeholders = [...chains]
+    .filter(([first]) => first?.sequence === 0)
+    .flat()
+    .filter(({ sequence }) => sequence === 0);
+  return { ids: new Set(placeholders.map(({ id }) => id)), salts };
+}
 
 /**
  * Returns an entry's versions. If `content` is the text of a retracted version that this folder never received, that
@@ -40,20 +45,23 @@ export const listUnseenIds = (chains: Iterable<readonly EntryVersion[]>): Readon
 export function recognizeUnseenVersion(
   { id, type, versions }: VersionedEntry,
   content: string,
-  unseenIds: ReadonlySet<string>,
+  { ids: unseenIds, salts }: Unseen,
 ): readonly EntryVersion[] {
   if (versions.length < 2) return versions;
   const candidateIds = new Set([...unseenIds, ...versions.filter(isPlaceholder).map((old) => old.id)]);
   if (candidateIds.size === 0) return versions;
 
   const parentIds = [...versions.slice(0, -1).map((version) => version.id), ...unseenIds];
-  const supersedes = parentIds.find((parentId) => candidateIds.has(deriveVersionId({ id, type, content }, parentId)));
-  if (supersedes === undefined) return versions;
+  for (const supersedes of parentIds) {
+    const possibleIds = listPossibleIds({ id, type, content }, supersedes, salts);
+    const unseenId = possibleIds.find((possibleId) => candidateIds.has(possibleId));
+    if (unseenId === undefined) continue;
 
-  const unseenId = deriveVersionId({ id, type, content }, supersedes);
-  const recognized = { ...createWithheldRecord(unseenId), type, sha256: sha256Hex(content), supersedes };
-  const index = versions.findIndex((version) => version.id === unseenId);
-  return index === -1 ? versions.toSpliced(-1, 0, recognized) : versions.with(index, recognized);
+    const recognized = { ...createWithheldRecord(unseenId), type, sha256: sha256Hex(content), supersedes };
+    const index = versions.findIndex((version) => version.id === unseenId);
+    return index === -1 ? versions.toSpliced(-1, 0, recognized) : versions.with(index, recognized);
+  }
+  return versions;
 }
 
 /**
@@ -63,11 +71,11 @@ export function recognizeUnseenVersion(
 export function recognizeCommittedVersions(
   entry: VersionedEntry,
   committedTexts: readonly string[],
-  unseenIds: ReadonlySet<string>,
+  unseen: Unseen,
 ): readonly EntryVersion[] {
   let { versions } = entry;
   for (const text of new Set(committedTexts.toReversed()))
-    versions = recognizeUnseenVersion({ ...entry, versions }, text, unseenIds);
+    versions = recognizeUnseenVersion({ ...entry, versions }, text, unseen);
   return versions;
 }
 
@@ -78,12 +86,12 @@ export function recognizeCommittedVersions(
 export function hasUnseenSuccessor(
   { id, type, versions }: VersionedEntry,
   committedTexts: readonly string[],
-  unseenIds: ReadonlySet<string>,
+  { ids: unseenIds, salts }: Unseen,
 ): boolean {
   const base = versions.at(-1);
   const texts = [...new Set(committedTexts)];
   const isUnseen = (content: string, parentId: string): boolean =>
-    unseenIds.has(deriveVersionId({ id, type, content }, parentId));
+    listPossibleIds({ id, type, content }, parentId, salts).some((possibleId) => unseenIds.has(possibleId));
   if (texts.some((text) => isUnseen(text, base?.id ?? id))) return true;
 
   // After several unseen versions, only the last one may have been committed. Then only the commits show the order.

@@ -13,9 +13,10 @@ import { isDerivedId, isRevisionId } from '../../model/context-files/model';
 import { isAdoptionEntry } from '../../model/entry/adoption-id';
 import { type EntryType, isMark } from '../../model/entry/entry';
 import { getRuleEntryId } from '../../model/entry/rule-id';
+import type { Salts } from '../../model/entry/salts';
 import { fromWireError } from '../../model/protocol/responses';
 import { getTextForms, listForms } from '../../stored-forms/shares/legacy-text';
-import { deriveVersionId } from '../outbox/build-version';
+import { listPossibleIds } from '../outbox/build-version';
 import type { VersionIndex } from '../outbox/entry-versions';
 import { createPlaceholder, PLACEHOLDER_TEXT } from '../outbox/retraction-placeholder';
 import { wasRetracted, createWithheldRecord, type SharedRecord } from '../outbox/share-ledger';
@@ -28,11 +29,16 @@ export interface ProjectIds {
   /** The IDs of the readable entries, and of the versions that they supersede. */
   readonly readableIds: ReadonlySet<string>;
   readonly retractedTypes: ReadonlyMap<string, EntryType>;
+  readonly readableHashes: ReadonlySet<string>;
+  /** The types of the entries of which only an edit was retracted. */
+  readonly retractedEditTypes: ReadonlySet<EntryType>;
 }
 
 export async function readProjectIds(session: HubSession, project: string): Promise<ProjectIds> {
   const readableIds = new Set<string>();
   const retractedTypes = new Map<string, EntryType>();
+  const readableHashes = new Set<string>();
+  const retractedEditTypes = new Set<EntryType>();
   for await (const { entries } of readSyncPages(session, { origins: [project] })) {
     // Whatever the filter, the hub also sends other projects' marks, and the entries of the token's own project.
     for (const { id, origin, supersedes = id, content, mark } of entries) {
@@ -40,18 +46,22 @@ export async function readProjectIds(session: HubSession, project: string): Prom
         // A mark is a log line about other entries. Only this project's redactions matter here.
         const ids = mark.kind === 'redacted' && mark.origin === project ? mark.ids : [];
         for (const retractedId of ids) retractedTypes.set(retractedId, mark.type);
+        if (ids.length > 0 && ids.every(isRevisionId)) retractedEditTypes.add(mark.type);
       } else if (origin === project && content.trim() !== '' && content !== PLACEHOLDER_TEXT) {
         readableIds.add(id).add(supersedes);
+        readableHashes.add(sha256Hex(content));
       }
     }
   }
-  return { readableIds, retractedTypes };
+  return { readableIds, retractedTypes, readableHashes, retractedEditTypes };
 }
 
 interface FormerProject extends ProjectIds {
   readonly name: string;
   /** What this folder knows about the former project's entries. Empty in a fresh clone. */
   readonly versions: VersionIndex;
+  /** Undefined in a fresh clone. */
+  readonly salts: Salts | undefined;
 }
 
 /** Lists the retracted entries by the ID that they would be shared with in the new project. */
@@ -69,11 +79,17 @@ async function listRetractedRecords(paths: ProjectPaths, former: FormerProject, 
   }
 
   for (const { entry, id } of await readLocalEntries(paths, former.name)) {
+    const { type } = entry;
+    const forms = listForms(getTextForms(entry));
     const isRetractedText = (content: string): boolean =>
-      former.retractedTypes.has(deriveVersionId({ id, type: entry.type, content }, id)) ||
-      wasRetracted(former.versions.get(id) ?? [], sha256Hex(content));
-    const isRetracted = former.retractedTypes.has(id) || listForms(getTextForms(entry)).some(isRetractedText);
-    if (isRetracted) addRecord(getLocalId(entry, project), entry.type, id);
+      listPossibleIds({ id, type, content }, id, former.salts ?? []).some((editId) =>
+        former.retractedTypes.has(editId),
+      ) || wasRetracted(former.versions.get(id) ?? [], sha256Hex(content));
+    const isRetracted = former.retractedTypes.has(id) || forms.some(isRetractedText);
+    // Without the former project's salt, any edit that readers don't have may be the retracted one.
+    const isEdit = former.readableIds.has(id) && !forms.some((text) => former.readableHashes.has(sha256Hex(text)));
+    const mayBeRetracted = former.salts === undefined && isEdit && former.retractedEditTypes.has(type);
+    if (isRetracted || mayBeRetracted) addRecord(getLocalId(entry, project), type, id);
   }
   return [...records.values()];
 }

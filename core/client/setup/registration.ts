@@ -17,6 +17,7 @@ import { PROJECT_FILE } from '../../machine/git/project-settings';
 import { defaultDataDir } from '../../machine/local-hub/default-data-dir';
 import { readHubFile } from '../../machine/local-hub/hub-file';
 import { toUserAndMachine } from '../../model/entry/entry';
+import { withSalt } from '../../model/entry/salts';
 import { isLoopbackHost, parseHubAddress } from '../../model/protocol/hub-address';
 import type { Subscription } from '../../model/protocol/read-access';
 import { CERTIFICATE_AUTHORITY, splitTrust, type Trust } from '../../model/protocol/token';
@@ -152,7 +153,8 @@ async function protectRetractedText(
       (await withSession(openProjectSession({ paths, env }, previousConnection, REQUEST_TIMEOUT_MS, signal), (former) =>
         readProjectIds(former, formerName),
       ).catch(onHubError(() => undefined)));
-    const former = { ...(formerIds ?? (await readProjectIds(session, formerName))), name: formerName, versions };
+    const ids = formerIds ?? (await readProjectIds(session, formerName));
+    const former = { ...ids, name: formerName, versions, salts: previousConnection?.salts };
     return carryRetractions(session, paths, former, name, signal);
   });
 }
@@ -181,6 +183,7 @@ function buildConnection(
     semantic_machine: hello.semantic_search?.machine,
     guides_machine: hello.guide_search?.machine,
     mirrored: hello.mirrored === true ? true : undefined,
+    salts: withSalt(previousConnection?.salts, hello.salt),
     ...(sharingUsers === undefined ? {} : { sharing: sharingUsers }),
   };
 }

@@ -17,6 +17,7 @@ import { findRepositoryRoot } from '../../machine/git/repository';
 import { getAdoptionKey, isAdoptionIdOf, toAdoptionId, toAdoptionKey } from '../../model/entry/adoption-id';
 import type { PublishedEntry, StoredEntry } from '../../model/entry/entry';
 import { getUtcTimestamp } from '../../model/entry/entry-time';
+import { addSalt, listSaltedForms, type Salts } from '../../model/entry/salts';
 import { formatAdoptionEntry, formatEndedAdoptionEntry } from '../../rules/adoption/adoption-entry';
 import { describeAdoption } from '../../rules/adoption/adoption-facts';
 import { isReviewedVersion } from '../../rules/following/hub-rules';
@@ -38,6 +39,7 @@ export interface AdoptionReporter {
   readonly isRepository: boolean;
   /** Whether the checkout is known to be the merged state, as with `ctx share --merged`. */
   readonly isMerged: boolean;
+  readonly salts: Salts;
 }
 
 export interface AdoptionPlan {
@@ -92,7 +94,11 @@ interface Difference {
 }
 
 /** Lists the sources whose adoption entry on the hub differs from what the local rule files say. */
-function listDifferences({ contents }: LocalAdoption, log: ProjectLog, isRepository: boolean): Difference[] {
+function listDifferences(
+  { contents }: LocalAdoption,
+  log: ProjectLog,
+  { isRepository, salts }: AdoptionReporter,
+): Difference[] {
   const chains = groupBy(log.adoptions, (version) => getAdoptionKey(version) ?? '');
   const withheldIds = [...log.withheldVersions.keys()];
 
@@ -106,15 +112,20 @@ function listDifferences({ contents }: LocalAdoption, log: ProjectLog, isReposit
     const isReported = newestVersion?.content === content && (!isRepository || isReviewedVersion(newestVersion));
     if (isReported) continue;
 
-    const isWithheld = withheldIds.some((id) => isAdoptionIdOf(id, content, sha256Hex));
+    const forms = listSaltedForms(content, salts);
+    const isWithheld = withheldIds.some((id) => forms.some((form) => isAdoptionIdOf(id, form, sha256Hex)));
     if (!isWithheld) differences.push({ key, content, newestVersion });
   }
   return differences;
 }
 
-function createVersion({ key, content, newestVersion }: Difference, head: CheckoutCommit | undefined): PublishedEntry {
+function createVersion(
+  { key, content, newestVersion }: Difference,
+  head: CheckoutCommit | undefined,
+  salts: Salts,
+): PublishedEntry {
   return {
-    id: toAdoptionId(key, newestVersion?.id ?? '', content, sha256Hex),
+    id: toAdoptionId(key, newestVersion?.id ?? '', addSalt(content, salts), sha256Hex),
     type: 'convention',
     content,
     timestamp: new Date().toISOString(),
@@ -134,7 +145,7 @@ export async function planAdoption(reporter: AdoptionReporter, log: ProjectLog):
 
   const changedAtMs = isRepository ? Infinity : await readChangeTimeMs(root, localAdoption.files);
   // Files that are older than the hub's version may just lack a teammate's change.
-  const differences = listDifferences(localAdoption, log, isRepository).filter(
+  const differences = listDifferences(localAdoption, log, reporter).filter(
     ({ newestVersion }) => newestVersion === undefined || Date.parse(getUtcTimestamp(newestVersion)) < changedAtMs,
   );
   if (differences.length === 0) return EMPTY_PLAN;
@@ -148,5 +159,5 @@ export async function planAdoption(reporter: AdoptionReporter, log: ProjectLog):
     const isOutdated = await isOutdatedCheckout(root, head, parseCheckoutCommit(lastReport?.meta?.via));
     if (isOutdated) return { entries: [], notices: [OUTDATED_NOTICE] };
   }
-  return { entries: differences.map((difference) => createVersion(difference, head)), notices: [] };
+  return { entries: differences.map((difference) => createVersion(difference, head, reporter.salts)), notices: [] };
 }

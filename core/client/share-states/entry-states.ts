@@ -11,6 +11,7 @@ import { removeFormatting } from '../../model/context-files/formatting';
 import { isDerivedId, type TaskState } from '../../model/context-files/model';
 import { getSharedContent } from '../../model/context-files/parse';
 import { type EntryType, getTitle } from '../../model/entry/entry';
+import type { Salts } from '../../model/entry/salts';
 import { getDeclaredStage } from '../../model/entry/status';
 import { parseRecordContent } from '../../model/fields/record-content';
 import { isRemoval } from '../../model/lifecycle/verdicts';
@@ -20,10 +21,10 @@ import { isDeletedInCommits, readBranchIds, readBranchTip } from '../history/ent
 import { getProvenance } from '../history/provenance';
 import { isWithheldText } from '../outbox/build-version';
 import { comesFromRuleFiles, type VersionIndex } from '../outbox/entry-versions';
-import { listUnseenIds } from '../outbox/unseen-versions';
+import { findUnseen } from '../outbox/unseen-versions';
 import { readLocalEntries } from '../project/local-entries';
 import { projectPaths } from '../project/project-directory';
-import { isMirrored } from '../state/connection-file';
+import { isMirrored, readSalts } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
 import type { ProjectItem, ItemFacts } from './project-item';
 import { SharedTexts } from './shared-texts';
@@ -65,7 +66,7 @@ async function readRecordTip(history: VersionHistory, recordTexts: readonly stri
 }
 
 /** Provides the Git and file lookups that `StateResolver` needs for entries. `rule-states.ts` has the one for rules. */
-function createComparer(query: StateQuery, history: VersionHistory): ItemComparer {
+function createComparer(query: StateQuery, history: VersionHistory, salts: Salts): ItemComparer {
   const { folder, project, versions, entries, settledIds = [] } = query;
   const readIds = lazy(() => readBranchIds(folder, [project]));
   const tips = new Map<EntryType, ReturnType<typeof readBranchTip>>();
@@ -98,13 +99,13 @@ function createComparer(query: StateQuery, history: VersionHistory): ItemCompare
   return {
     removeFormatting,
     wasCommitted,
-    unseenIds: listUnseenIds(versions.values()),
+    unseen: findUnseen(versions.values(), salts),
     isContributor: async (client) => (await readContributors()).has(client),
     async isBasedOnNewest({ content, ...item }) {
       if (content === undefined) return wasDeleted({ ...item, content });
       return (await history.findBase({ ...item, content }, item.versions)) !== 'older';
     },
-    isWithheld: (item) => isWithheldText(item, versions),
+    isWithheld: (item) => isWithheldText(item, versions, salts),
     async listTexts(item, refs) {
       if ((await history.readHistory(item.type, refs)) === undefined) return undefined;
       return (await history.listCommits(item, item.versions, refs)).map(({ content }) => content);
@@ -247,7 +248,7 @@ export async function readEntryStates(query: StateQuery): Promise<readonly Proje
   const resolver = await StateResolver.open(
     query.folder,
     comparedItems,
-    createComparer(query, history),
+    createComparer(query, history, await readSalts(query.folder)),
     'states.jsonl',
   );
 

@@ -7,12 +7,13 @@
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import type { PublishedEntry, StoredEntry } from '../../model/entry/entry';
 import { groupRuleVersions } from '../../model/entry/rule-id';
+import type { Salts } from '../../model/entry/salts';
 import { repositoryClientName } from '../../model/protocol/roles';
 import { isReviewedVersion, type ProjectRuleLog } from '../../rules/following/hub-rules';
 import { formatDeletedRuleEntry } from '../../rules/formats/rule-entry';
 import { listForms } from '../../stored-forms/shares/legacy-text';
 import { isOutdatedCheckout, parseCheckoutCommit, readCheckoutCommit } from '../history/checkout-commit';
-import { buildVersion, deriveVersionId } from '../outbox/build-version';
+import { buildVersion, listPossibleIds } from '../outbox/build-version';
 import type { EntryVersion } from '../outbox/entry-versions';
 import { createPlaceholder } from '../outbox/retraction-placeholder';
 import { readRuleLog } from '../rules/rule-log';
@@ -41,6 +42,7 @@ interface RuleText {
   /** See `listForms`. */
   readonly forms: readonly string[];
   readonly chain: readonly EntryVersion[];
+  readonly salts: Salts;
 }
 
 /**
@@ -50,12 +52,13 @@ interface RuleText {
 async function isWithheldRuleText(
   session: HubSession,
   { withheldVersions }: ProjectRuleLog,
-  { ruleId, forms, chain }: RuleText,
+  { ruleId, forms, chain, salts }: RuleText,
 ): Promise<boolean> {
   // A later version's ID is derived from its text and its predecessor.
   for (const content of forms) {
     const text = { id: ruleId, type: 'convention', content } as const;
-    if (chain.some(({ id }) => withheldVersions.has(deriveVersionId(text, id)))) return true;
+    const possibleIds = chain.flatMap(({ id }) => listPossibleIds(text, id, salts));
+    if (possibleIds.some((id) => withheldVersions.has(id))) return true;
   }
   if (!withheldVersions.has(ruleId)) return false;
 
@@ -77,7 +80,7 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
   const connect = () => openProjectSession({ paths, env }, connection, REQUEST_TIMEOUT_MS, signal);
   const log = await withSession(connect(), (session) => readRuleLog(session, connection.project));
   const versions = await readRuleVersions(folder);
-  const { root, folders, localRules, chains, errors } = versions;
+  const { root, folders, localRules, chains, salts, errors } = versions;
   const hubChains = groupRuleVersions(log.versions);
   const isRepository = connection.client === repositoryClientName(connection.project);
 
@@ -141,10 +144,10 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
     const isBlocked =
       isWithheld &&
       (!isRepository ||
-        (await withSession(connect(), (session) => isWithheldRuleText(session, log, { ruleId, forms, chain }))));
+        (await withSession(connect(), (session) => isWithheldRuleText(session, log, { ruleId, forms, chain, salts }))));
     const text = toRuleText({ id: ruleId, content, legacyContents, versions: chain });
     const nextVersion =
-      isBlocked || isWithheldRule(text) ? undefined : buildVersion(text, new Date(), { restates: true });
+      isBlocked || isWithheldRule(text, salts) ? undefined : buildVersion(text, salts, new Date(), { restates: true });
 
     const item = items.find(({ id }) => id === ruleId);
     const skippedRule = {
@@ -167,7 +170,7 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
     }
   }
 
-  const adoption = await planAdoption({ root, isRepository, isMerged: true }, log);
+  const adoption = await planAdoption({ root, isRepository, isMerged: true, salts }, log);
   return {
     entries: [...entries, ...adoption.entries],
     notices: [...describePrivateItems(items, true), ...adoption.notices],

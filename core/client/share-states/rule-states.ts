@@ -14,7 +14,7 @@ import { parseRuleFile } from '../../rules/formats/rule-file';
 import { getRuleForms } from '../../stored-forms/shares/commented-rule';
 import { getTextAsShared } from '../../stored-forms/shares/legacy-text';
 import type { EntryVersion } from '../outbox/entry-versions';
-import { listUnseenIds } from '../outbox/unseen-versions';
+import { findUnseen } from '../outbox/unseen-versions';
 import { loadLocalRules } from '../rules/rule-files';
 import type { HubFolder } from '../state/hub-folder';
 import { containsNewestVersion } from './committed-version';
@@ -96,7 +96,7 @@ async function isRuleBasedOnNewest(
  * @param ruleIds the rules whose history may be needed
  */
 function createComparer(folder: HubFolder, rules: RuleVersions, ruleIds: ReadonlySet<string>): ItemComparer {
-  const { root, folders, localRules, chains } = rules;
+  const { root, folders, localRules, chains, salts } = rules;
   const histories = new Map<string, ReturnType<typeof readRuleHistory>>();
   const listCommits: CommitLister = async (id, refs) => {
     const pendingHistory = histories.get(refs.join()) ?? readRuleHistory({ root, folders, ruleIds }, refs);
@@ -110,10 +110,10 @@ function createComparer(folder: HubFolder, rules: RuleVersions, ruleIds: Readonl
   return {
     listTexts,
     listCommits: async ({ id }, refs) => (await listCommits(id, refs)) ?? [],
-    unseenIds: listUnseenIds([...chains.values()]),
+    unseen: findUnseen(chains.values(), salts),
     removeFormatting: removeRuleFormatting,
     wasCommitted: async ({ id }) => (await listCommits(id, ['HEAD']))?.length !== 0,
-    isWithheld: isWithheldRule,
+    isWithheld: (item) => isWithheldRule(item, salts),
     isBasedOnNewest: (item, isOlderVersion) => isRuleBasedOnNewest(item, isOlderVersion, { folder, root, listCommits }),
     isDeletedIn: async ({ id }, refs) => (await listCommits(id, refs))?.some(({ rule }) => rule === undefined) === true,
     async readTipText(item, ref) {
@@ -190,7 +190,7 @@ export async function readRuleStates(
   for (const item of [...states.values()].filter(({ content }) => content === undefined)) {
     const { id, state, versions, hasUnsharedEdit } = item;
     const [sharedText] = versions.slice(-1).map((version) => resolver.texts.getContent(version));
-    const isDeletion = hasUnsharedEdit && !isWithheldRule(item);
+    const isDeletion = hasUnsharedEdit && !isWithheldRule(item, rules.salts);
 
     // A rule in no file has the state `shared` if it isn't this branch's to delete. If the branch once had it, though,
     // it was deleted here, and sharing that would discard a teammate's newer version.

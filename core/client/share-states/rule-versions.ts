@@ -7,6 +7,7 @@ import { decodeTextFile } from '../../base/decode';
 import { isPrivateRule } from '../../documents/records/private-files';
 import { sha256Hex } from '../../machine/files/sha256';
 import { groupRuleVersions, toRuleEntryId } from '../../model/entry/rule-id';
+import type { Salts } from '../../model/entry/salts';
 import { type Rule, RULES_DIR } from '../../rules/formats/model';
 import { formatDeletedRuleEntry } from '../../rules/formats/rule-entry';
 import { getRuleForms } from '../../stored-forms/shares/commented-rule';
@@ -14,6 +15,7 @@ import type { TextForms } from '../../stored-forms/shares/legacy-text';
 import { isWithheldText } from '../outbox/build-version';
 import { type EntryVersion, readVersions, type VersionIndex } from '../outbox/entry-versions';
 import { loadLocalRules, readRuleBytes } from '../rules/rule-files';
+import { readSalts } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
 import type { ItemFacts, ItemLocation } from './project-item';
 
@@ -32,6 +34,7 @@ export interface RuleVersions {
   readonly localRules: ReadonlyMap<string, ShareableRule>;
   /** Each rule's versions, oldest first, including queued versions. */
   readonly chains: ReadonlyMap<string, readonly EntryVersion[]>;
+  readonly salts: Salts;
   /**
    * Errors from reading the rules. While there are errors, no rule is treated as deleted, because a missing rule may
    * just be unreadable.
@@ -64,6 +67,7 @@ export async function readRuleVersions(
     folders,
     localRules: new Map(rules.map((rule) => [toRuleEntryId(rule.name, sha256Hex), toShareable(rule)])),
     chains: groupVersionsByRule(await readVersions(folder)),
+    salts: await readSalts(folder),
     errors: problems
       .filter(({ severity }) => severity === 'error')
       .map(({ file, line, message }) => `${file}:${line}: ${message} Until it is fixed, no rule is shared as deleted.`),
@@ -74,8 +78,8 @@ export async function readRuleVersions(
 export const toRuleText = ({ id, content, legacyContents, versions }: RuleFacts) =>
   ({ id, type: 'convention', content: content ?? formatDeletedRuleEntry(id), legacyContents, versions }) as const;
 
-export const isWithheldRule = (rule: RuleFacts): boolean =>
-  isWithheldText(toRuleText(rule), new Set(rule.versions.map(({ id }) => id)));
+export const isWithheldRule = (rule: RuleFacts, salts: Salts): boolean =>
+  isWithheldText(toRuleText(rule), new Set(rule.versions.map(({ id }) => id)), salts);
 
 /** @param file a path within the project */
 export const locateRule = (root: string, file: string): ItemLocation => ({

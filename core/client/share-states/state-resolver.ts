@@ -39,7 +39,12 @@ import { listForms } from '../../stored-forms/shares/legacy-text';
 import type { EntryVersion } from '../outbox/entry-versions';
 import { Outbox } from '../outbox/outbox';
 import { wasRetracted } from '../outbox/share-ledger';
-import { hasUnseenSuccessor, recognizeCommittedVersions, recognizeUnseenVersion } from '../outbox/unseen-versions';
+import {
+  hasUnseenSuccessor,
+  recognizeCommittedVersions,
+  recognizeUnseenVersion,
+  type Unseen,
+} from '../outbox/unseen-versions';
 import { isMirrored } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
 import { EvidenceCache } from './evidence-cache';
@@ -50,8 +55,7 @@ import { isFromOwnFile, removeStaleWarning } from './version-base';
 
 /** The part of the comparison that differs between entries and rules. */
 export interface ItemComparer extends ItemHistory {
-  /** See `listUnseenIds`. */
-  readonly unseenIds: ReadonlySet<string>;
+  readonly unseen: Unseen;
   /** Whether this branch has ever had the item. */
   readonly wasCommitted: (item: ItemFacts) => Promise<boolean>;
   /**
@@ -125,9 +129,8 @@ export class StateResolver {
    */
   async resolve(facts: ItemFacts): Promise<ProjectItem> {
     const { content } = facts;
-    const { unseenIds } = this.comparer;
-    const item =
-      content === undefined ? facts : { ...facts, versions: recognizeUnseenVersion(facts, content, unseenIds) };
+    const { unseen } = this.comparer;
+    const item = content === undefined ? facts : { ...facts, versions: recognizeUnseenVersion(facts, content, unseen) };
     const result = await this.compare(item);
     const lacksNewest = result.state === 'behind' || result.state === 'unmerged';
     if (!lacksNewest || result.newerVersion?.merged === true) return result;
@@ -162,7 +165,7 @@ export class StateResolver {
     const sharedAtMs = Date.parse(this.texts.get(newest)?.received_at ?? '');
     const mayBeOverdue = newest.entry !== undefined || Date.now() - sharedAtMs >= MERGE_WAIT_MS;
     const versionKeys = versions.map((version) => [version.id, version.redacted, version.entry !== undefined]);
-    const inputs = [content, legacyContents, versionKeys, sharedAtMs, mayBeOverdue, this.comparer.unseenIds.size];
+    const inputs = [content, legacyContents, versionKeys, sharedAtMs, mayBeOverdue, this.comparer.unseen.ids.size];
     let evidence = await this.cache.get(cacheKey, inputs, () =>
       this.gatherEvidence({ ...item, content }, mayBeOverdue),
     );
@@ -272,20 +275,20 @@ export class StateResolver {
   private async isUnseenFirstVersion(item: ItemFacts & { readonly content: string }): Promise<boolean> {
     const [first] = item.versions;
     if (first === undefined) return false;
-    const isUnseen = isPlaceholder(first) || this.comparer.unseenIds.has(first.supersedes ?? '');
+    const isUnseen = isPlaceholder(first) || this.comparer.unseen.ids.has(first.supersedes ?? '');
     return isUnseen && this.locator.precedesReadableVersions(item);
   }
 
   private mayHaveRetractedText({ versions }: ItemFacts): boolean {
-    return this.comparer.unseenIds.size > 0 || versions.some(({ redacted }) => redacted === true);
+    return this.comparer.unseen.ids.size > 0 || versions.some(({ redacted }) => redacted === true);
   }
 
   /** Whether this branch has gone back from the newest version to retracted text, which an edit may then repeat. */
   private async hasRetractedBase(item: ItemFacts): Promise<boolean> {
-    const { unseenIds } = this.comparer;
+    const { unseen } = this.comparer;
     if (!this.mayHaveRetractedText(item)) return false;
     for (const content of await this.locator.listTextsAfterNewest(item)) {
-      if (wasRetracted(recognizeUnseenVersion(item, content, unseenIds), sha256Hex(content))) return true;
+      if (wasRetracted(recognizeUnseenVersion(item, content, unseen), sha256Hex(content))) return true;
       if (await this.isUnseenFirstVersion({ ...item, content })) return true;
     }
     return false;
@@ -296,7 +299,7 @@ export class StateResolver {
    * if Git merges a teammate's retracted edit into the correction.
    */
   private async repeatsRetractedLine(item: ItemFacts & { readonly content: string }): Promise<boolean> {
-    const { unseenIds, listTexts } = this.comparer;
+    const { unseen, listTexts } = this.comparer;
     const { content, versions } = item;
     if (!this.mayHaveRetractedText(item)) return false;
     const sharedTexts = versions.map((version) => this.texts.getContent(version) ?? '');
@@ -307,7 +310,7 @@ export class StateResolver {
     const sharedLines = new Set(sharedTexts.flatMap((text) => text.split('\n')));
     const addedLines = new Set(content.split('\n').filter((line) => isProse(line) && !sharedLines.has(line)));
     const committedTexts = (await listTexts(item, [])) ?? [];
-    const known = recognizeCommittedVersions(item, committedTexts, unseenIds);
+    const known = recognizeCommittedVersions(item, committedTexts, unseen);
     return committedTexts.some(
       (text) => wasRetracted(known, sha256Hex(text)) && text.split('\n').some((line) => addedLines.has(line)),
     );
@@ -362,8 +365,8 @@ export class StateResolver {
 
   /** Whether this branch has had a later version, which was withheld before this folder could receive it. */
   private async hasUnseenBase(item: ItemFacts): Promise<boolean> {
-    const { unseenIds, listTexts } = this.comparer;
-    return unseenIds.size > 0 && hasUnseenSuccessor(item, (await listTexts(item, [])) ?? [], unseenIds);
+    const { unseen, listTexts } = this.comparer;
+    return unseen.ids.size > 0 && hasUnseenSuccessor(item, (await listTexts(item, [])) ?? [], unseen);
   }
 
   /** Whether only later drafts were retracted, so that readers still have the file's text. */

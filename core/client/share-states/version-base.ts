@@ -33,9 +33,10 @@ import {
 } from '../history/entry-history';
 import { VIA_NO_FILE } from '../history/provenance';
 import { type EntryVersion, readVersions } from '../outbox/entry-versions';
-import { listUnseenIds, recognizeCommittedVersions } from '../outbox/unseen-versions';
+import { findUnseen, recognizeCommittedVersions } from '../outbox/unseen-versions';
 import { readContextFiles } from '../project/context-file';
 import { getLocalId } from '../project/local-entries';
+import { readSalts } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
 import { containsNewestVersion } from './committed-version';
 import { SharedTexts } from './shared-texts';
@@ -263,7 +264,9 @@ export class VersionHistory {
     return isCopyOfNewest ? 'newest' : 'older';
   }
 
-  private readonly readUnseenIds = lazy(async () => listUnseenIds((await readVersions(this.folder)).values()));
+  private readonly readUnseen = lazy(async () =>
+    findUnseen((await readVersions(this.folder)).values(), await readSalts(this.folder)),
+  );
 
   /**
    * Adds the retracted versions that this branch has had, and the chain lacks, for example after a restore. Without
@@ -276,7 +279,7 @@ export class VersionHistory {
   ): Promise<readonly EntryVersion[]> {
     if (!chain.some(({ redacted }) => redacted === true)) return chain;
     const texts = commits.map(({ content }) => content);
-    return recognizeCommittedVersions({ id, type, versions: chain }, texts, await this.readUnseenIds());
+    return recognizeCommittedVersions({ id, type, versions: chain }, texts, await this.readUnseen());
   }
 
   /**

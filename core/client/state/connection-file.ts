@@ -16,6 +16,7 @@ import { sha256Hex } from '../../machine/files/sha256';
 import { readGitUserName } from '../../machine/git/config';
 import { findNamingRoot } from '../../machine/git/repository';
 import { isClientName, toProjectName, toUserAndMachine } from '../../model/entry/entry';
+import type { Salts } from '../../model/entry/salts';
 import type { ClientAccess, Subscription } from '../../model/protocol/read-access';
 import { getPersonName, repositoryClientName } from '../../model/protocol/roles';
 import { CERTIFICATE_AUTHORITY, parseToken, type Trust } from '../../model/protocol/token';
@@ -62,6 +63,7 @@ export interface Connection extends Subscription {
   readonly guides_machine?: string | undefined;
   /** Set if the hub last reported that the project is mirrored, so that everything shared from here is a draft. */
   readonly mirrored?: true | undefined;
+  readonly salts?: Salts | undefined;
   /** Set if the token is the `reader_token` of the hub on this machine, which no other process accepts. */
   readonly own_hub?: true | undefined;
   /** Set if a linked worktree uses its main checkout's connection: the two projects' paths. Never stored. */
@@ -197,6 +199,9 @@ export async function usesRepositoryToken(paths: ProjectPaths, env: Env): Promis
 /** Whether the hub publishes this project from its repository, as of the last sync. */
 export const isMirrored = async (paths: ProjectPaths, env: Env): Promise<boolean> =>
   (await readConnection(paths, env).catch(onHubError(() => undefined)))?.mirrored === true;
+
+export const readSalts = async ({ project, env }: Pick<HubFolder, 'project' | 'env'>): Promise<Salts> =>
+  (await readConnection(project, env).catch(onHubError(() => undefined)))?.salts ?? [];
 
 export const LOST_KEY_REASON =
   'It was connected with a key that is not in ~/.ctx. Either another user connected it, or ~/.ctx was deleted along with any local hub, as happens when a dev container is rebuilt';

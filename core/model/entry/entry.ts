@@ -161,6 +161,8 @@ export interface StoredEntry {
   readonly content: string;
   /** The base64url hash of the JSON-encoded content. Absent when the entry is stored outside the log. */
   readonly content_sha256?: string;
+  /** See `deriveNonce`. */
+  readonly nonce?: string;
   readonly origin: string;
   readonly client: string;
   readonly timestamp: string;

@@ -59,7 +59,7 @@ export function computeLineDigest(
 /** The fields of an entry or mark, without the digest. Optional fields may be `undefined`. */
 export type LineFields = Omit<
   StoredEntry,
-  'type' | 'content' | 'content_sha256' | 'digest' | 'meta' | 'supersedes' | 'mark'
+  'type' | 'content' | 'content_sha256' | 'digest' | 'meta' | 'supersedes' | 'mark' | 'nonce'
 > & {
   readonly type: StoredEntry['type'] | 'mark';
   /** See {@link encodeJsonString}. */
@@ -68,6 +68,7 @@ export type LineFields = Omit<
   readonly supersedes?: StoredEntry['supersedes'] | undefined;
   /** Set only for marks. */
   readonly mark?: StoredMark | undefined;
+  readonly nonce?: string | undefined;
 };
 
 export interface EncodedLine {
@@ -97,14 +98,23 @@ export function decodeJsonString(bytes: Uint8Array): string | undefined {
 
 export const hashContent = (sha256: Sha256, content: Uint8Array): string => sha256('base64url', content);
 
+/**
+ * Derives the random value that a line's digest covers. Without it, a reader could test guesses of a line that they
+ * never got against the digests around it.
+ * @param seed the batch's random value, which no reader gets
+ */
+export const deriveNonce = (sha256: Sha256, seed: string, sequence: number): string =>
+  sha256('base64url', `${seed}\n${sequence}`).slice(0, 16);
+
 function formatTail(entry: LineFields, contentHash: string): string {
-  const { origin, client, timestamp, received_at, sequence, meta, supersedes, mark } = entry;
+  const { origin, client, timestamp, received_at, sequence, meta, supersedes, mark, nonce } = entry;
   return (
     `"content_sha256":"${contentHash}","origin":"${origin}","client":"${client}","timestamp":"${timestamp}"` +
     `,"received_at":"${received_at}","sequence":${sequence}` +
     (meta === undefined ? '' : `,"meta":${JSON.stringify(meta)}`) +
     (supersedes === undefined ? '' : `,"supersedes":"${supersedes}"`) +
-    (mark === undefined ? '' : `,"mark":${JSON.stringify(mark)}`)
+    (mark === undefined ? '' : `,"mark":${JSON.stringify(mark)}`) +
+    (nonce === undefined ? '' : `,"nonce":"${nonce}"`)
   );
 }
 

@@ -8,6 +8,7 @@ import * as z from 'zod';
 import { HubError, isWireCode, type ErrorCode, type WireCode } from '../../base/errors';
 import { DAY_MS } from '../../base/units';
 import { ENTRY_TYPES, isEntryId, isTimestamp, META_KEYS, type PublishedEntry, type StoredEntry } from '../entry/entry';
+import { SALT_PATTERN } from '../entry/salts';
 import { escapeLine } from '../entry/untrusted-text';
 import type { WithheldVersion } from '../entry/version-chains';
 import { mirrorInfoSchema, mirrorSourceSchema, heldFilesSchema } from './mirror';
@@ -117,6 +118,8 @@ const helloSchema = () =>
     ]),
     /** The client's read limits. Absent if there are none. */
     access: reportedAccessSchema.optional(),
+    /** The project's salt, if the client may publish. See `entry/salts.ts`. */
+    salt: z.string().regex(SALT_PATTERN).optional(),
     /** All users who publish entries under the client's project name. */
     sharing: z.array(z.string()).optional(),
     /** Present if the hub offers semantic search. `machine` is a hash of its host name. */

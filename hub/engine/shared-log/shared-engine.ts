@@ -6,6 +6,7 @@
  * append succeeded.
  */
 
+import { randomUUID } from 'node:crypto';
 import { HubError } from '../../../core/base/errors';
 import type { Clock } from '../../../core/base/program-io';
 import { entryKey } from '../../../core/model/entry/entry';
@@ -345,7 +346,7 @@ class SharedEngine {
       existingLines.map((line) => [entryKey(line), toIndexedEntry(new StoredLine(line.bytes))]),
     );
     const receivedAt = new Date(this.options.clock.now()).toISOString();
-    const plan = this.state.plan(commands, receivedAt, (key) => existingEntries.get(key));
+    const plan = this.state.plan(commands, receivedAt, (key) => existingEntries.get(key), randomUUID());
     const { lines, redactedSequences, clients } = plan;
 
     if (lines.length > 0) {

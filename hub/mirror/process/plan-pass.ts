@@ -17,6 +17,7 @@ import { checkContent, getTitle, type PublishedEntry } from '../../../core/model
 import { compareNewestFirst, toEntryTimestamp } from '../../../core/model/entry/entry-time';
 import { addLinkFolder } from '../../../core/model/entry/file-via';
 import { formatMirrorTool, parseMirrorMeta, REREAD_TOOL } from '../../../core/model/entry/mirror-meta';
+import { addSalt, type Salts } from '../../../core/model/entry/salts';
 import { buildVersionChains } from '../../../core/model/entry/version-chains';
 import { setStatusField } from '../../../core/model/fields/edit';
 import { DEMOTION_TOOL } from '../../../core/model/lifecycle/demotion';
@@ -66,11 +67,13 @@ type VersionSource = Pick<
  * Chooses a new version's ID, the version that it supersedes, and its time. The ID must be unused, or the hub would
  * take the version for a duplicate, and keep the draft that has that ID.
  */
-function identifyVersion(source: VersionSource, chain: Chain | undefined, { chains, now }: PassInput) {
+function identifyVersion(source: VersionSource, chain: Chain | undefined, { chains, now, salts }: PassInput) {
   const { kind, id, presentId } = source;
+  const deriveAdoptionId = (baseId: string): string =>
+    toAdoptionId(id, baseId, addSalt(source.content, salts), sha256Hex);
   const timestamp = now.toISOString();
   if (chain === undefined) {
-    if (kind === 'adoption') return { id: toAdoptionId(id, '', source.content, sha256Hex), timestamp };
+    if (kind === 'adoption') return { id: deriveAdoptionId(''), timestamp };
     return { id, timestamp: toEntryTimestamp(source, now) };
   }
 
@@ -85,7 +88,7 @@ function identifyVersion(source: VersionSource, chain: Chain | undefined, { chai
 
   // Derive an ID, and keep trying until it is unused. If a version of this chain has it, supersede that version.
   const deriveId = (): string =>
-    kind === 'adoption' ? toAdoptionId(id, supersedes, source.content, sha256Hex) : deriveVersionId(source, supersedes);
+    kind === 'adoption' ? deriveAdoptionId(supersedes) : deriveVersionId(source, supersedes, salts);
   let versionId = deriveId();
   for (let count = 2; chains.isUsed(versionId); count++) {
     const isInChain = chain.versions.some((version) => version.id === versionId);
@@ -93,7 +96,7 @@ function identifyVersion(source: VersionSource, chain: Chain | undefined, { chai
       supersedes = versionId;
       versionId = deriveId();
     } else {
-      versionId = deriveVersionId(source, `${supersedes} ${count}`);
+      versionId = deriveVersionId(source, `${supersedes} ${count}`, salts);
     }
   }
   return { id: versionId, supersedes, timestamp };

@@ -343,6 +343,7 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
   const privateChains = findPrivateChains(tip, items, chains, formerPaths);
   const plan = planPass({
     project,
+    salts: [request.log.salt],
     items: markedItems,
     chains,
     privateChains,

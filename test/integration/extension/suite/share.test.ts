@@ -10,8 +10,9 @@ import { v7 as uuid } from 'uuid';
 import * as vscode from 'vscode';
 import { flagEntry, retractVersions } from '../../../../core/client/operations/flag-and-retract';
 import type { ShareOutcome } from '../../../../core/client/operations/queue-and-send';
-import { sha256 } from '../../../../core/machine/files/sha256';
-import { deriveRevisionId } from '../../../../core/model/context-files/model';
+import { deriveVersionId } from '../../../../core/client/outbox/build-version';
+import { projectPaths } from '../../../../core/client/project/project-directory';
+import { readSalts } from '../../../../core/client/state/connection-file';
 import { parseContext } from '../../../../core/model/context-files/parse';
 import { formatToken } from '../../../../core/model/protocol/token';
 import type { ExtensionParts } from '../../../../extension/extension';
@@ -152,7 +153,11 @@ story('sharing', () => {
     const { entries } = parseContext('decision', text);
     const content = entries.find(({ title }) => title === 'Use UTC everywhere')?.content ?? '';
     assert.match(content, /Always: Local time/);
-    assert.equal(second.id, deriveRevisionId({ supersedes: first.id, type: 'decision', content }, sha256));
+    const salts = await readSalts({
+      project: projectPaths(editor.document.fileName.replace(/.\.context.*/, '')),
+      env: process.env,
+    });
+    assert.equal(second.id, deriveVersionId({ id: first.id, type: 'decision', content }, first.id, salts));
     const row = await rowOf('Use UTC everywhere');
     assert.equal(row.entry.origin, 'alpha');
   });
