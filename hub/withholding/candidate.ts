@@ -51,6 +51,8 @@ export interface MirroredEntry {
     | {
         /** Its newest version, which may be a draft. */
         readonly newest: PastVersion | undefined;
+        /** See `hashSource`. */
+        readonly sourceHash?: string | undefined;
         /** Lists its parts as `createLegacyLayout` takes it apart, except those that readers have. */
         readonly listLegacyTexts: () => readonly string[];
       }

@@ -49,6 +49,9 @@ function findRepeated(entry: MirroredEntry, withheld: WithheldText): PastVersion
   }
   if (entry.record === undefined) return undefined;
 
+  const sameSource = withheld.findSource(entry.record.sourceHash);
+  if (sameSource !== undefined) return { ...sameSource, isWithheld: true };
+
   // A retracted edit may have added only a short line. Neither a hash nor the erased lines show whether the record
   // still has that line, so an operator has to decide.
   if (entry.record.newest?.isWithheld === true) return entry.record.newest;

@@ -18,6 +18,7 @@ export interface WithheldVersion {
   readonly sequence: number;
   /** The hash of its whole text, which an erased version still has. */
   readonly hash?: string | undefined;
+  readonly sourceHash?: string | undefined;
   /** Such as `ADR-21`, if it is a record that is still in the repository. */
   readonly label?: string | undefined;
   /** The text of a hidden version, which is still in the log and so needs no hashes. Empty if the version is erased. */
@@ -99,6 +100,12 @@ export class WithheldText {
   /** Finds a withheld version that had exactly this text. */
   findVersion(text: string): WithheldVersion | undefined {
     return this.getVersionsByHash().get(hashContent(sha256, encodeJsonString(text)));
+  }
+
+  /** Finds a withheld version that was made from the same file. */
+  findSource(sourceHash: string | undefined): WithheldVersion | undefined {
+    if (sourceHash === undefined) return undefined;
+    return this.facts.versions.find((version) => version.sourceHash === sourceHash);
   }
 
   isReadable(line: string): boolean {

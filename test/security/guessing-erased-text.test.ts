@@ -5,7 +5,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { listPossibleIds } from '../../core/client/outbox/build-version';
 import { withSession } from '../../core/client/transport/hub-session';
-import { sha256 } from '../../core/machine/files/sha256';
+import { sha256, sha256Hex } from '../../core/machine/files/sha256';
 import type { StoredEntry } from '../../core/model/entry/entry';
 import { encodeJsonString, encodeLine } from '../../core/model/protocol/log-line';
 import { commit, git } from '../support/git';
@@ -17,11 +17,13 @@ import { logOf, succeeded } from '../support/projects';
 import { filesContaining } from '../support/scan-files';
 import { story } from '../support/story';
 import { type Folder, joinTeam, openFolder, startProject } from '../support/team';
+import { formatAdr } from '../support/upstream';
 
 story('guessing erased text', () => {
   let hub: HubProcess;
   let shop: Folder;
   let clone: Folder;
+  let repository: MirroredRepository;
 
   const getSalt = (user: Pick<Folder, 'env'>, folder: string) =>
     withSession(projectSession(user, folder), ({ hello }) => Promise.resolve(hello.salt));
@@ -64,11 +66,27 @@ story('guessing erased text', () => {
   });
 
   it("fails against the ID of a mirror's edit", async () => {
-    const repository = await MirroredRepository.create('depot');
+    repository = await MirroredRepository.create('depot');
     succeeded(await repository.add(hub));
     replaceText(repository.maintainer, 'Use trucks', 'Type 7305');
     await repository.merge(hub);
     assert.deepEqual(findVersions('7305').map(isGuessable), [false]);
+  });
+
+  it("fails against the hash of an ADR's file, which a clone and a mirror agree on", async () => {
+    const depot = await repository.connect(await joinTeam(hub, 'eve'));
+    const text = formatAdr('Gate', 'Type 6118.');
+    fs.mkdirSync(path.join(depot.cwd, 'docs/adr'), { recursive: true });
+    fs.writeFileSync(path.join(depot.cwd, 'docs/adr/0001-gate.md'), text);
+    await depot.print('share', '--id', 'docs/adr/0001-gate.md');
+    await repository.merge(hub, depot);
+
+    const salt = (await getSalt(depot, 'depot')) ?? '';
+    const hash = sha256Hex(`ctx-source.v1\n${salt}\n\n${text.trim()}`).slice(0, 32);
+    assert.deepEqual(
+      findVersions('6118').map(({ meta }) => meta?.source_hash),
+      [hash, hash],
+    );
   });
 
   it('fails against the digest of an entry or a reply', async () => {

@@ -11,6 +11,8 @@ import { encodeJsonString, hashContent } from '../../core/model/protocol/log-lin
 import type { Baseline } from '../../hub/data-dir/mirror-list';
 import type { GuideCheck, PassPlan } from '../../hub/mirror/messages';
 import { planFromClone } from '../../hub/mirror/process/read-clone';
+import { listErasedLines } from '../../hub/withholding/comparable-lines';
+import { hashAll } from '../../hub/withholding/erased-hashes';
 import { QUIET_IO } from './quiet-io';
 import { type Files, newUpstream, type Upstream } from './upstream';
 
@@ -22,6 +24,7 @@ export class Mirror {
   readonly log: StoredEntry[] = [];
   readonly allowed: string[] = [];
   readonly withheldIds: string[] = [];
+  private readonly erasedLines: string[] = [];
   /** The published guides' hashes, by path. */
   readonly guides = new Map<string, string>();
   baseline: Baseline | undefined;
@@ -86,6 +89,8 @@ export class Mirror {
   /** Retracts all versions so far. */
   retractAll(): void {
     this.withheldIds.push(...this.log.map(({ id }) => id));
+    this.erasedLines.push(...this.log.flatMap(({ content }) => [...listErasedLines(content)]));
+    for (const [index, version] of this.log.entries()) this.log[index] = { ...version, content: ' ' };
   }
 
   /** The title of each entry that counts and wasn't removed, by its number. */
@@ -106,6 +111,11 @@ export class Mirror {
     const { dir } = this.upstream;
     const settings = { project: 'shop', url: dir, branch: 'main', folder: '', records: [], ...this.settings };
     const images = settings.images === true ? { files: new Map(), withheld: new Map() } : undefined;
+    const hashes = hashAll(
+      'key',
+      this.erasedLines.map((line) => `line ${line}` as const),
+    );
+    const erasedLines = hashes === '' ? [] : [{ project: 'shop', by: 'operator', key: 'key', hashes } as const];
     return planFromClone({
       clone: dir,
       settings: {
@@ -129,7 +139,7 @@ export class Mirror {
               images,
             }
           : undefined,
-      log: { lines, withheldIds: this.withheldIds, erasedLines: [], salt: 'salt' },
+      log: { lines, withheldIds: this.withheldIds, erasedLines, salt: 'salt' },
       allowed: this.allowed,
     });
   }

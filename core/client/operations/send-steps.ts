@@ -23,6 +23,7 @@ import { createChangedError } from './edit-files';
 import type { LoadedProject } from './loaded-project';
 import { type BulkOptions, queueAndSend, type ShareOutcome, type ShareResult } from './queue-and-send';
 import { listVersionsWithSources } from './record-sources';
+import { addSourceHashes } from './source-hashes';
 
 export interface SendOptions {
   /**
@@ -167,7 +168,8 @@ async function shareVersions(
   options: SendOptions,
 ): Promise<ShareResult> {
   if (isResend && steps.length > 0) await startResend(loaded.getFolder());
-  const versions = await listVersionsWithSources(loaded, steps, earlierVersions);
+  const hashedSteps = isResend ? steps : await addSourceHashes(loaded, steps);
+  const versions = await listVersionsWithSources(loaded, hashedSteps, earlierVersions);
   const linkFolders = await findLinkFolders(loaded, steps);
   const isArrival = ({ id, supersedes, meta }: PublishedEntry): boolean =>
     supersedes === undefined ? !earlierVersions.has(id) : isMergeTool(meta?.tool);

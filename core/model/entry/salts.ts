@@ -27,3 +27,18 @@ export function withSalt(salts: Salts | undefined, salt: string | undefined): Sa
   if (salt === undefined || salt === salts?.[0]) return salts;
   return [...new Set([salt, ...(salts ?? [])])].slice(0, MAX_SALTS);
 }
+
+/**
+ * Hashes the file that an ADR's version was made from. A better parser makes another text of the same file, and this is
+ * how the hub still recognizes that file as unchanged, or as erased.
+ * @param source `key` tells apart the records of a file that has several
+ */
+export function hashSource(
+  source: { readonly key: string; readonly text: string },
+  [salt]: Salts,
+  sha256Hex: (text: string) => string,
+): string | undefined {
+  const text = source.text.replaceAll('\r\n', '\n').trim();
+  if (salt === undefined || text === '') return undefined;
+  return sha256Hex(`ctx-source.v1\n${salt}\n${source.key}\n${text}`).slice(0, 32);
+}

@@ -21,6 +21,7 @@ export const metaSchema = z.strictObject({
   tool: z.string().exactOptional(),
   via: z.string().exactOptional(),
   draft: z.string().exactOptional(),
+  source_hash: z.string().exactOptional(),
 } satisfies Record<(typeof META_KEYS)[number], unknown>);
 
 /**

@@ -3,7 +3,9 @@
  * item. A "chain" is all versions of one entry on the hub (see `tip.ts`).
  */
 
+import { sha256Hex } from '../../../core/machine/files/sha256';
 import { entryKey } from '../../../core/model/entry/entry';
+import { hashSource, type Salts } from '../../../core/model/entry/salts';
 import type { Candidate } from '../../withholding/candidate';
 import { askGate } from '../../withholding/gate';
 import type { WithheldText } from '../../withholding/withheld-text';
@@ -12,6 +14,7 @@ import type { Chain, LoggedVersion, ProjectChains, TipItem } from '../tip/tip';
 
 export interface HoldInput {
   readonly project: string;
+  readonly salts: Salts;
   readonly chains: ProjectChains;
   readonly withheld: WithheldText;
   /** The release keys of the held-back texts that an operator has allowed to be published. See `HeldEntry.key`. */
@@ -35,6 +38,13 @@ function findPrevious(item: TipItem, chain: Chain | undefined, chains: ProjectCh
   return undefined;
 }
 
+export function hashRecordSource(
+  { record }: Pick<TipItem, 'record'>,
+  { readText, salts }: HoldInput,
+): string | undefined {
+  return record && hashSource({ key: record.key, text: readText(record.path) ?? '' }, salts, sha256Hex);
+}
+
 function toMirroredEntry(item: TipItem, chain: Chain | undefined, input: HoldInput): Candidate {
   const formerTexts = item.formerContents ?? [];
   const readable = (chain?.versions ?? []).filter(({ isWithheld }) => !isWithheld);
@@ -56,7 +66,11 @@ function toMirroredEntry(item: TipItem, chain: Chain | undefined, input: HoldInp
     previous: isUnhidden ? undefined : previous,
     hiddenAs: isCovered ? entryKey({ origin: input.project, id: chain?.id ?? previous.id }) : undefined,
     formerTexts,
-    record: item.record && { newest: chain?.versions.at(-1), listLegacyTexts },
+    record: item.record && {
+      newest: chain?.versions.at(-1),
+      sourceHash: hashRecordSource(item, input),
+      listLegacyTexts,
+    },
     withheldParts: item.withheldParts ?? [],
     isFormerChapter: item.isFormerChapter === true,
     exemptions: {

@@ -17,9 +17,10 @@ import { checkContent, getTitle, type PublishedEntry } from '../../../core/model
 import { compareNewestFirst, toEntryTimestamp } from '../../../core/model/entry/entry-time';
 import { addLinkFolder } from '../../../core/model/entry/file-via';
 import { formatMirrorTool, parseMirrorMeta, REREAD_TOOL } from '../../../core/model/entry/mirror-meta';
-import { addSalt, type Salts } from '../../../core/model/entry/salts';
+import { addSalt } from '../../../core/model/entry/salts';
 import { buildVersionChains } from '../../../core/model/entry/version-chains';
 import { setStatusField } from '../../../core/model/fields/edit';
+import { parseRecordContent } from '../../../core/model/fields/record-content';
 import { DEMOTION_TOOL } from '../../../core/model/lifecycle/demotion';
 import { markImport, markLateArrivals } from '../../../core/model/lifecycle/imports';
 import { isRemoval, NOT_A_RECORD_STATUS, REMOVED_STATUS } from '../../../core/model/lifecycle/verdicts';
@@ -32,7 +33,7 @@ import type { Upgrade } from '../../stored-forms/legacy-entries';
 import { MAX_READER_NOTES } from '../limits';
 import type { FileProblem, HeldEntry, PassPlan } from '../messages';
 import { type Chain, isPrivateItem, type LoggedVersion, type ProjectChains, type TipItem } from '../tip/tip';
-import { findItemHold, type HoldInput, isHiddenEdit } from './find-hold';
+import { findItemHold, hashRecordSource, type HoldInput, isHiddenEdit } from './find-hold';
 import { isDemoted } from './unpushed-entries';
 
 /** A problem that may be why the tip lacks an entry. That entry isn't retired. */
@@ -60,7 +61,7 @@ export interface PassInput extends HoldInput {
 /** What a new version is built from. */
 type VersionSource = Pick<
   TipItem,
-  'kind' | 'id' | 'type' | 'content' | 'date' | 'presentId' | 'linkFolder' | 'isReread' | 'isOverdue'
+  'kind' | 'id' | 'type' | 'content' | 'date' | 'presentId' | 'linkFolder' | 'isReread' | 'isOverdue' | 'record'
 >;
 
 /**
@@ -102,15 +103,26 @@ function identifyVersion(source: VersionSource, chain: Chain | undefined, { chai
   return { id: versionId, supersedes, timestamp };
 }
 
+/** Whether only the parser has changed a record's text. Other files can change its status, and what it replaces. */
+function isOnlyReparsed(content: string, sourceHash: string | undefined, shown: LoggedVersion | undefined): boolean {
+  if (sourceHash === undefined || shown?.meta?.source_hash !== sourceHash || shown.content === content) return false;
+  const [before, after] = [shown.content, content].map(parseRecordContent);
+  const isSameField = (name: 'Status' | 'Replaces'): boolean => before?.fields.get(name) === after?.fields.get(name);
+  return before?.path === after?.path && isSameField('Status') && isSameField('Replaces');
+}
+
 function buildMirrorVersion(source: VersionSource, chain: Chain | undefined, input: PassInput): PublishedEntry {
-  const { kind, type, content, isReread = false } = source;
+  const { kind, type, content } = source;
+  const sourceHash = hashRecordSource(source, input);
+  const isReread = source.isReread === true || isOnlyReparsed(content, sourceHash, chain?.shown);
+  const tool = isReread ? REREAD_TOOL : formatMirrorTool({ isRecord: kind === 'record' });
   const via =
     kind === 'rule' || kind === 'adoption' ? input.via.commit : addLinkFolder(input.via.file, source.linkFolder);
   const version: PublishedEntry = {
     ...identifyVersion(source, chain, input),
     type,
     content,
-    meta: { tool: isReread ? REREAD_TOOL : formatMirrorTool({ isRecord: kind === 'record' }), via },
+    meta: sourceHash === undefined ? { tool, via } : { tool, via, source_hash: sourceHash },
     ...(findSecret(content) !== undefined && { allow_secret: true }),
   };
   if (source.isOverdue === true) return addBacklogMark(version);

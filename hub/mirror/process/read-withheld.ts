@@ -55,10 +55,11 @@ function listWithheldVersions(chains: ProjectChains, items: readonly TipItem[]):
   labels.delete(undefined);
   return chains.versions
     .filter(({ isWithheld }) => isWithheld)
-    .map(({ id, sequence, content_sha256, hiddenContent }) => ({
+    .map(({ id, sequence, content_sha256, meta, hiddenContent }) => ({
       id,
       sequence,
       hash: content_sha256,
+      sourceHash: meta?.source_hash,
       hiddenContent,
       label: labels.get(chains.find(id)?.id),
     }));

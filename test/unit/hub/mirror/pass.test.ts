@@ -10,6 +10,7 @@ import type { StoredEntry } from '../../../../core/model/entry/entry';
 import { parseRecordContent } from '../../../../core/model/fields/record-content';
 import { resolveHubRules } from '../../../../core/rules/following/hub-rules';
 import { MAX_ITEMS } from '../../../../hub/mirror/limits';
+import type { PassPlan } from '../../../../hub/mirror/messages';
 import { inspectProject } from '../../../../hub/mirror/process/read-clone';
 import { listTitles, Mirror } from '../../../support/mirror-passes';
 import { removeTempDirs, tempDir } from '../../../support/processes';
@@ -466,6 +467,33 @@ describe("a mirror's pass", () => {
         assert.equal((await mirror.pass()).versions.length, 1);
       });
     }
+
+    /** Returns a mirror whose hub has a record as another parser would have laid it out. */
+    async function mirrorWithOtherLayout(file: string): Promise<Mirror> {
+      const [version] = (await new Mirror({ [CRON]: file }).pass()).versions;
+      assert.ok(version);
+      const mirror = new Mirror({ [CRON]: file });
+      mirror.store({ ...version, content: version.content.replace('Fire Bob', '*Fire Bob*') }, 'repository@@shop');
+      return mirror;
+    }
+
+    it('holds a retracted file that comes back, whatever text a parser had made of it', async () => {
+      const file = formatAdr('Late', 'Fire Bob');
+      const mirror = await mirrorWithOtherLayout(file);
+      mirror.retractAll();
+      mirror.allowed.push(...(await mirror.pass({ [CRON]: formatAdr('Late', 'Hire Ada') })).held.map(({ key }) => key));
+      assert.equal((await mirror.pass()).versions.length, 1);
+      const { versions, held } = await mirror.pass({ [CRON]: file.replaceAll('\n', '\r\n') });
+      assert.deepEqual([versions, held.length], [[], 1]);
+    });
+
+    it("doesn't make news of an unchanged file that is parsed differently, but does of its replacement", async () => {
+      const mirror = await mirrorWithOtherLayout(formatAdr('Late', 'Fire Bob'));
+      const listTools = ({ versions }: PassPlan) => versions.map(({ meta }) => meta?.tool);
+      assert.deepEqual(listTools(await mirror.pass()), ['ctx-mirror-record-reread-backlog']);
+      const replacement = formatAdr('Early', 'Keep Bob', 'Accepted. Supersedes ADR 1.');
+      assert.doesNotMatch(listTools(await mirror.pass({ [QUEUE]: replacement })).join(), /^$|reread/);
+    });
 
     it("holds a retracted draft's text, but publishes the corrected one", async () => {
       const mirror = new Mirror({ [DECISIONS]: formatDecision('Late', 'late') });
