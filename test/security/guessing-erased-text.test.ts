@@ -3,10 +3,13 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { listPossibleIds } from '../../core/client/outbox/build-version';
+import { buildSuccessor, listPossibleIds } from '../../core/client/outbox/build-version';
+import { Outbox } from '../../core/client/outbox/outbox';
+import { projectPaths } from '../../core/client/project/project-directory';
+import { ensureHubFolder } from '../../core/client/state/hub-folder';
 import { withSession } from '../../core/client/transport/hub-session';
 import { sha256, sha256Hex } from '../../core/machine/files/sha256';
-import type { StoredEntry } from '../../core/model/entry/entry';
+import type { PublishedEntry, StoredEntry } from '../../core/model/entry/entry';
 import { encodeJsonString, encodeLine } from '../../core/model/protocol/log-line';
 import { commit, git } from '../support/git';
 import { type HubProcess, startHub } from '../support/hub-process';
@@ -63,6 +66,31 @@ story('guessing erased text', () => {
     }
     await Promise.all([shop.print('share', '--changed'), clone.print('share', '--changed')]);
     assert.deepEqual(findVersions('4821').map(isGuessable), [false, false]);
+  });
+
+  it('fails against the ID of an edit that was queued without a salt, unless the hub has that ID already', async () => {
+    const paths = projectPaths(shop.cwd);
+    const outbox = new Outbox(ensureHubFolder(paths, shop.env));
+    const queueEdit = async (id: string, code: string): Promise<PublishedEntry> => {
+      await shop.print('add', 'learning', id, '-m', `Not ${id}.`, '--id', id, '--share');
+      replaceText(shop, `Not ${id}`, code);
+      const text = { id, type: 'learning', content: `${id}\n\n${code}.` } as const;
+      const edit = buildSuccessor(text, id, [], new Date().toISOString());
+      await outbox.add([edit]);
+      return edit;
+    };
+    await queueEdit('shed', '2270');
+    await shop.print('sync');
+    assert.deepEqual(findVersions('2270').map(isGuessable), [false]);
+
+    const edit = await queueEdit('barn', '5093');
+    await withSession(projectSession(shop, 'shop'), (session) => session.publish([edit]));
+    await shop.print('sync');
+    assert.deepEqual(
+      findVersions('5093').map(({ id }) => id),
+      [edit.id],
+    );
+    assert.deepEqual([await outbox.count(), await outbox.listRejected()], [0, []]);
   });
 
   it("fails against the ID of a mirror's edit", async () => {

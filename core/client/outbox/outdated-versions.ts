@@ -12,7 +12,7 @@ import { MAX_SYNC_IDS } from '../../base/limits';
 import { DAY_MS } from '../../base/units';
 import { sha256Hex } from '../../machine/files/sha256';
 import { isEntryType, type PublishedEntry } from '../../model/entry/entry';
-import type { Salts } from '../../model/entry/salts';
+import { type Salts, withSalt } from '../../model/entry/salts';
 import { buildVersionChains } from '../../model/entry/version-chains';
 import { isWithdrawal } from '../../model/lifecycle/draft-ends';
 import { isDraft } from '../../model/lifecycle/lifecycle';
@@ -34,6 +34,7 @@ import { selectTouched } from './queued-source';
 import { rebaseVersion, type ReplacedVersion } from './replace-queued';
 import { isResending } from './resend-marker';
 import { type Ledger, readLedger } from './share-ledger';
+import { isUnsalted, saltEdits } from './unsalted-edits';
 
 function createRejection(entry: PublishedEntry, id: string): RejectedResult {
   const problem = `Another machine has shared a newer version of entry ${id}, and your text isn't based on it.`;
@@ -104,6 +105,7 @@ export class OutdatedVersions {
   private trackedIds: ReadonlySet<string> = new Set();
   private cursor: Cursor | undefined;
   private hasWholeLog = false;
+  private hasSaltedEdits = false;
   /**
    * The queued entries in which the last check found no conflict. This is set only if they are versions of different
    * entries, so that sending some doesn't affect the others. It stays valid until the hub receives any other entry.
@@ -148,6 +150,26 @@ export class OutdatedVersions {
         `The hub already had the earlier text as #${original.sequence}, so your edit is a new version. To erase both: ctx retract ${original.id}`,
       );
     }
+  }
+
+  /**
+   * Gives the queued edits a salted ID, unless the hub knows the present one. Call this after {@link rebaseEdits}.
+   * @throws HubError if the hub can't be read right now
+   */
+  async saltEdits(): Promise<void> {
+    const { outbox, session } = this;
+    if (this.hasSaltedEdits || session.hello.salt === undefined) return;
+    const queue = (await outbox.listPending()).some(isUnsalted) ? await outbox.listUnsent() : [];
+    const ids = queue.filter(isUnsalted).map(({ id }) => id);
+    if (ids.length > 0) {
+      this.trackIds(ids);
+      await this.catchUp(ids, undefined).catch(onHubError(() => undefined, 'forbidden'));
+      const isNew = ({ id }: PublishedEntry): boolean => !this.hubVersions.has(id) && !this.withheldIds.has(id);
+      const salts = withSalt(await readSalts(outbox.folder), session.hello.salt) ?? [];
+      const replacements = saltEdits(new Set(queue.filter(isUnsalted).filter(isNew)), queue, salts);
+      await outbox.unqueue([...replacements.keys()], [...replacements.values()]);
+    }
+    this.hasSaltedEdits = true;
   }
 
   /** Returns the newest of these replaced versions that the hub has with the same text. */

@@ -93,7 +93,8 @@ async function sendNextBatch(
   outdatedVersions: OutdatedVersions,
   isSingle: boolean,
 ): Promise<BatchOutcome | undefined> {
-  const readError = await outdatedVersions.rebaseEdits().catch(onHubError((error) => error));
+  const rebasing = outdatedVersions.rebaseEdits().then(() => outdatedVersions.saltEdits());
+  const readError = await rebasing.catch(onHubError((error) => error));
   if (readError instanceof HubError) return toStop(readError);
 
   const pendingEntries = await outbox.listPending();

@@ -3,6 +3,7 @@
 import { HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { raceAbort, withTimeout } from '../../machine/deadline';
+import { withSalt } from '../../model/entry/salts';
 import type { BatchOutcome } from '../../model/sync/outbox-batches';
 import { type Connection, requireConnection, updateConnection } from '../state/connection-file';
 import { listAddresses, openProjectSession } from '../transport/address-failover';
@@ -129,6 +130,8 @@ class OutboxSender {
     const { project: paths, env } = this.outbox.folder;
     if (session.hello.mirrored === true && connection.mirrored !== true)
       await updateConnection(paths, env, connection, { mirrored: true });
+    const salts = withSalt(connection.salts, session.hello.salt);
+    if (salts !== connection.salts) await updateConnection(paths, env, connection, { salts });
 
     const onBatch = (outcome: BatchOutcome): void => this.handleBatch(outcome);
     const error = await sendBatches(session, this.outbox, { ...this.options, signal, onBatch });
