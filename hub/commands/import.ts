@@ -1,6 +1,6 @@
 /**
  * `ctx hub import` loads entries from a log file. `ctx hub rejected` lists or replays entries that this node discarded.
- * Both skip duplicates.
+ * Both skip duplicates, and report each version that they leave out.
  */
 
 import fs from 'node:fs';
@@ -15,7 +15,9 @@ import { entryKey, type StampedEntry, getTitle } from '../../core/model/entry/en
 import { escapeLine, escapeInvisible } from '../../core/model/entry/untrusted-text';
 import { stampedFields } from '../../core/model/protocol/requests';
 import { readRejectedLines, rejectedPath } from '../cluster/discarded-entries';
-import { type ImportOutcome, importOutcomeSchema, importEntries } from '../engine/propose-entries';
+import { HiddenEntries } from '../engine/hidden-entries';
+import { type ImportOutcome, importOutcomeSchema, importEntries } from '../engine/import-entries';
+import { LogSummary } from '../engine/log-summary';
 import {
   type BadImportLine,
   type ImportLine,
@@ -43,32 +45,68 @@ const createImporter =
 
 const MAX_BATCH_CHARS = 512 * 1024;
 /**
- * The maximum number of rejected lines to report individually. Without a limit, importing a file that isn't a log would
+ * The maximum number of lines without a version to report individually. Without a limit, importing a file that isn't a log would
  * print an error for every line.
  */
 const MAX_REPORTED_LINES = 20;
+
+/** A version that wasn't stored. */
+interface LeftOut extends Pick<StampedEntry, 'origin' | 'id'> {
+  readonly line: number;
+  readonly reason: string;
+}
 
 class Tally {
   stored = 0;
   duplicate = 0;
   refused = 0;
-  readonly reportedLines: BadImportLine[] = [];
+  readonly badLines: BadImportLine[] = [];
+  readonly leftOut: LeftOut[] = [];
   lastLineNumber = 0;
 
   rejectLine(line: BadImportLine): void {
     this.refused++;
-    if (this.reportedLines.length < MAX_REPORTED_LINES) this.reportedLines.push(line);
+    if (this.badLines.length < MAX_REPORTED_LINES) this.badLines.push(line);
+  }
+
+  rejectVersion({ lineNumber, entry }: ImportLine, reason: string): void {
+    this.refused++;
+    this.leftOut.push({ line: lineNumber, origin: entry.origin, id: entry.id, reason });
   }
 
   async importBatch(batch: readonly ImportLine[], importer: Importer): Promise<void> {
     const results = batch.length === 0 ? [] : await importer(batch.map(({ entry }) => entry));
-    for (const [index, { lineNumber }] of batch.entries()) {
+    for (const [index, line] of batch.entries()) {
       const { kind = 'refused', reason = 'the hub returned no result for it' } = results[index] ?? {};
-      if (kind === 'refused') this.rejectLine({ lineNumber, reason });
+      if (kind === 'refused') this.rejectVersion(line, reason);
       else this[kind]++;
-      this.lastLineNumber = lineNumber;
+      this.lastLineNumber = line.lineNumber;
     }
   }
+
+  toJson(): object {
+    const { stored, duplicate, refused, leftOut } = this;
+    return { stored, duplicate, refused, left_out: leftOut.toSorted((a, b) => a.line - b.line) };
+  }
+
+  describe(): string {
+    return `${pluralize(this.stored, 'entry', 'entries')}, ${this.duplicate} already present, ${this.refused} rejected.\n`;
+  }
+}
+
+function reportRejectedLines({ io }: CommandRun, file: string, { refused, badLines, leftOut }: Tally): void {
+  const versions = leftOut.map((version) => ({
+    lineNumber: version.line,
+    reason: `${version.reason} (${entryKey(version)})`,
+  }));
+  const lines = [...badLines, ...versions].sort((a, b) => a.lineNumber - b.lineNumber);
+  for (const { lineNumber, reason } of lines)
+    io.stderr(`ctx: ${escapeInvisible(`${file}: line ${lineNumber} was not imported: ${reason}`)}\n`);
+
+  const unreportedCount = refused - lines.length;
+  if (unreportedCount === 0) return;
+  const verb = unreportedCount === 1 ? 'was' : 'were';
+  io.stderr(`ctx: ${escapeInvisible(file)}: ${pluralize(unreportedCount, 'more line')} ${verb} not imported.\n`);
 }
 
 async function importAll(
@@ -88,7 +126,7 @@ async function importAll(
       continue;
     }
     if (withheld.has(entryKey(line.entry))) {
-      tally.rejectLine({ lineNumber: line.lineNumber, reason: 'a later line redacts or hides it' });
+      tally.rejectVersion(line, 'a later line redacts or hides it');
       continue;
     }
 
@@ -111,7 +149,10 @@ async function withImporter(
   requireDirectory();
   if ((await findLocalHub(dataDir)).kind === 'running') return work(createImporter(dataDir));
   const clusterAdvice = 'Start the node and import again, because all nodes must agree on the log.';
-  return withStoppedHub(clusterAdvice, (engine) => work((entries) => importEntries(engine, entries)));
+  return withStoppedHub(clusterAdvice, async (engine) => {
+    const hub = { engine, hiddenEntries: await HiddenEntries.follow(engine), summary: new LogSummary(engine) };
+    await work((entries) => importEntries(hub, entries));
+  });
 }
 
 function formatChanges({ renamedProjects, changedIdCount, changedContentCount }: LegacyEntryConverter): string {
@@ -144,30 +185,18 @@ async function importFile(run: CommandRun, source: string): Promise<void> {
     throw new HubError(error.code, `${error.message} ${progressNote}`, { cause: error, outcome: error.outcome });
   });
 
-  const { stored, duplicate, refused, reportedLines } = tally;
-  for (const { lineNumber, reason } of reportedLines)
-    io.stderr(`ctx: ${escapeInvisible(`${file}: line ${lineNumber} was not imported: ${reason}`)}\n`);
-  const unreportedCount = refused - reportedLines.length;
-  if (unreportedCount > 0) {
-    const verb = unreportedCount === 1 ? 'was' : 'were';
-    io.stderr(`ctx: ${escapeInvisible(file)}: ${pluralize(unreportedCount, 'more line')} ${verb} not imported.\n`);
-  }
-
-  const { changedIdCount, changedContentCount } = converter;
+  reportRejectedLines(run, file, tally);
   const projects = [...converter.renamedProjects].map(([from, to]) => ({ from, to }));
-  const fields = {
-    stored,
-    duplicate,
-    refused,
-    changed: { projects, ids: changedIdCount, contents: changedContentCount },
-  };
-  const text = `Imported ${pluralize(stored, 'entry', 'entries')}, ${duplicate} already present, ${refused} rejected.\n`;
-  run.printResult('hub_import', fields, text + formatChanges(converter));
-  if (refused > 0) run.exit.code = 65;
+  const changed = { projects, ids: converter.changedIdCount, contents: converter.changedContentCount };
+  const text = `Imported ${tally.describe()}${formatChanges(converter)}`;
+  run.printResult('hub_import', { ...tally.toJson(), changed }, text);
+  if (tally.refused > 0) run.exit.code = 65;
 }
 
 const IMPORT_HELP = `
-Entries keep their ID, project and timestamp. Duplicates are skipped.
+Entries keep their ID, project and timestamp. Duplicates are skipped, and so
+are versions that may bring erased text back. The command lists each version
+that it leaves out, with the reason.
 
 Exit codes:
   0   Every entry was imported or already present
@@ -196,30 +225,33 @@ const rejectedSchema = stampedSchema.extend({ rejected_at: z.string(), reason: z
 
 const REPLAY_TIMEOUT_MS = 30_000;
 
-async function listOrReplayRejected({
-  flags,
-  dataDir,
-  printResult,
-  requireDirectory,
-}: CommandRun<CommandFlags<never, 'replay'>>): Promise<void> {
-  requireDirectory();
-  const lines = (await readRejectedLines(rejectedPath(dataDir))).map((line) => rejectedSchema.parse(line));
-  // Skip entries whose text was erased.
-  const entries = lines.filter(({ content }) => content.trim() !== '');
+const hasText = ({ content }: Pick<StampedEntry, 'content'>): boolean => content.trim() !== '';
 
-  if (flags.replay === true) {
-    const counts = { stored: 0, duplicate: 0, refused: 0 };
-    const stampedEntries = entries.map((entry) => stampedSchema.parse(entry) as StampedEntry);
-    for (let offset = 0; offset < stampedEntries.length; offset += MAX_BATCH_ENTRIES) {
-      const batch = stampedEntries.slice(offset, offset + MAX_BATCH_ENTRIES);
-      for (const { kind } of await createImporter(dataDir, REPLAY_TIMEOUT_MS)(batch)) counts[kind]++;
-    }
-    const { stored, duplicate, refused } = counts;
-    const text = `Replayed ${pluralize(stored, 'entry', 'entries')}, ${duplicate} already present, ${refused} rejected.\n`;
-    printResult('rejected_replayed', counts, text);
-    return;
+async function replayRejected(run: CommandRun, entries: readonly StampedEntry[]): Promise<void> {
+  const tally = new Tally();
+  const lines: ImportLine[] = [];
+  for (const [index, entry] of entries.entries()) {
+    const line = { lineNumber: index + 1, entry };
+    if (hasText(entry)) lines.push(line);
+    else tally.rejectVersion(line, 'its entry was retracted or redacted, which erased its text too');
   }
 
+  const importer = createImporter(run.dataDir, REPLAY_TIMEOUT_MS);
+  for (let offset = 0; offset < lines.length; offset += MAX_BATCH_ENTRIES)
+    await tally.importBatch(lines.slice(offset, offset + MAX_BATCH_ENTRIES), importer);
+  reportRejectedLines(run, rejectedPath(run.dataDir), tally);
+  run.printResult('rejected_replayed', tally.toJson(), `Replayed ${tally.describe()}`);
+}
+
+async function listOrReplayRejected(run: CommandRun<CommandFlags<never, 'replay'>>): Promise<void> {
+  run.requireDirectory();
+  const lines = (await readRejectedLines(rejectedPath(run.dataDir))).map((line) => rejectedSchema.parse(line));
+  if (run.flags.replay === true) {
+    const stampedEntries = lines.map((line) => stampedSchema.parse(line) as StampedEntry);
+    return replayRejected(run, stampedEntries);
+  }
+
+  const entries = lines.filter(hasText);
   const rows = entries.map(({ id, origin, type, rejected_at, content }) => [
     id,
     origin,
@@ -228,7 +260,11 @@ async function listOrReplayRejected({
     escapeLine(getTitle(content)),
   ]);
   const table = formatTable(['ID', 'ORIGIN', 'TYPE', 'REJECTED', 'TITLE'], rows);
-  printResult('hub_rejected', { entries }, rows.length === 0 ? 'There are no rejected entries on this node.\n' : table);
+  run.printResult(
+    'hub_rejected',
+    { entries },
+    rows.length === 0 ? 'There are no rejected entries on this node.\n' : table,
+  );
 }
 
 export function addRejectedCommand(hub: Command, context: HubCommandContext): void {

@@ -11,6 +11,7 @@ import { openStore, type StoreOptions } from '../store/open';
 import type { Store } from '../store/store';
 import { resolveBatch, EngineLoop, type QueuedCommand } from './batch';
 import { type LogEngine, createStoreAccessors } from './log-engine';
+import { recordErasures } from './record-erasures';
 import { type Scheduler, WatermarkTimer } from './watermark-timer';
 
 const MAX_BATCH_BYTES = 4 * 1024 * 1024;
@@ -83,6 +84,7 @@ class FileEngine {
     private readonly options: FileEngineOptions & { readonly now: () => number },
   ) {
     this.state = store.createState();
+    this.loop.on('lines', (lines) => recordErasures(this.state, lines));
     const onDue = (): void => this.loop.schedule(this.advanceWatermark);
     this.watermarkTimer = new WatermarkTimer(onDue, options.scheduler);
   }

@@ -10,6 +10,7 @@ import { HubError } from '../../core/base/errors';
 import { HOUR_MS } from '../../core/base/units';
 import { isNoteKind, entryKey, isEntryType, type StampedEntry } from '../../core/model/entry/entry';
 import type { VersionName } from '../../core/model/lifecycle/lifecycle';
+import { createEarlyEditError, SHARE_AGAIN_ADVICE } from '../state/erasures';
 import { type LogLine, parseLineTail, parseMark, parseStoredEntry } from '../store/log-reader';
 import { type MarkRecord, REAPPLIED_REASON, summarizeMark } from '../store/mark-record';
 import { applyHideMark, type Hide, toLaterHide } from './hides';
@@ -22,6 +23,8 @@ import type { LogEngine } from './log-engine';
 const MAX_REJECTED_VERSIONS = 10_000;
 
 export class HiddenEntries {
+  /** The sequence number of the last mark that has been applied. */
+  lastMarkSequence = 0;
   private readonly hiddenSequences = new Set<number>();
   readonly sequences: ReadonlySet<number> = this.hiddenSequences;
   private readonly hiddenKeys = new Set<string>();
@@ -43,7 +46,10 @@ export class HiddenEntries {
   /** The hidden versions whose mark has `parents`. After any other mark, the log may have versions that readers got. */
   private readonly coveringKeys = new Set<string>();
   private readonly coveredProjects = new Set<string>();
-  private readonly markedProjects = new Set<string>();
+  /** The time of each project's last redaction or hide, in milliseconds. */
+  private readonly markedProjects = new Map<string, number>();
+  /** The client that has redacted each version, by entry key. */
+  private readonly erasers = new Map<string, string>();
   /** Redaction times in milliseconds, by entry key. */
   private readonly redactedAt = new Map<string, number>();
   /** The keys of the entries that a restore has redacted again. */
@@ -76,22 +82,29 @@ export class HiddenEntries {
   }
 
   /**
-   * Rejects a new version that was written before the previous version was redacted, because both versions
-   * may have the same text.
-   * @throws HubError `invalid`
+   * Returns the rejection of a new version that was written before the previous version was redacted, because both
+   * versions may have the same text.
    */
-  checkVersion({ id, origin, supersedes, timestamp }: Omit<StampedEntry, 'content'>): void {
-    // Allow an entry that is already redacted or hidden. No reader gets it, so resending it can't restore the text.
-    if (supersedes === undefined || this.isWithheld({ origin, id })) return;
+  checkVersion({ id, origin, supersedes, timestamp }: Omit<StampedEntry, 'content'>): HubError | undefined {
+    if (supersedes === undefined) return undefined;
     const previousKey = entryKey({ origin, id: supersedes });
     const markedAtMs = this.redactedAt.get(previousKey) ?? this.rejectedVersions.get(previousKey);
-    if (markedAtMs === undefined || Date.parse(timestamp) > markedAtMs) return;
+    if (markedAtMs === undefined || Date.parse(timestamp) > markedAtMs) return undefined;
     if (this.rejectedVersions.size >= MAX_REJECTED_VERSIONS) this.rejectedVersions.clear();
     this.rejectedVersions.set(entryKey({ origin, id }), markedAtMs);
-    const problem = this.reappliedKeys.has(previousKey)
-      ? `The hub was restored from a backup, and can't rule out that entry ${id} repeats retracted text.`
-      : `Entry ${id} was written before its previous version ${supersedes} was retracted.`;
-    throw new HubError('invalid', `${problem} Check that it contains no secrets, then share it again.`);
+    if (!this.reappliedKeys.has(previousKey)) return createEarlyEditError({ id, supersedes });
+    const problem = `The hub was restored from a backup, and can't rule out that entry ${id} repeats retracted text.`;
+    return new HubError('invalid', `${problem} ${SHARE_AGAIN_ADVICE}`);
+  }
+
+  /** Returns the client that has redacted a version, by the version's key. */
+  findEraser(key: string): string | undefined {
+    return this.erasers.get(key);
+  }
+
+  /** Whether any of a project's entries was redacted or hidden at or after a time. */
+  isMarkedSince(project: string, time: string): boolean {
+    return Date.parse(time) <= (this.markedProjects.get(project) ?? -Infinity);
   }
 
   isRedacted(entry: Pick<StampedEntry, 'origin' | 'id'>): boolean {
@@ -211,6 +224,7 @@ export class HiddenEntries {
   }
 
   private applyMark(line: LogLine): void {
+    this.lastMarkSequence = line.sequence;
     const mark = parseMark(line);
     const { kind, origin, ids, notes, awaited = [], sequences = [] } = mark;
     if (kind === 'reply') for (const id of ids) this.repliedVersions.set(line.sequence, { origin, id });
@@ -234,6 +248,7 @@ export class HiddenEntries {
     if (kind === 'redacted' && notes === undefined) {
       for (const key of keys) {
         this.redactedAt.set(key, countsFromMs);
+        this.erasers.set(key, client);
         if (isReapplied) this.reappliedKeys.add(key);
       }
       if (redactedAtMs > Date.now() - HOUR_MS)
@@ -242,7 +257,7 @@ export class HiddenEntries {
 
     // Withhold or show the entries, and then their lines and those of their notes. A redaction is never undone.
     const withholds = kind === 'hidden' || kind === 'redacted';
-    if (withholds && notes === undefined) this.markedProjects.add(origin);
+    if (withholds && notes === undefined) this.markedProjects.set(origin, redactedAtMs);
     for (const key of keys) {
       this.stopAwaiting(key);
       if (withholds) this.hiddenKeys.add(key);

@@ -11,7 +11,7 @@ import type { LogEngine } from './log-engine';
 type NewVersion = Pick<StampedEntry, 'origin' | 'type' | 'id' | 'supersedes'>;
 
 /** No person writes these marks, so they have no reason. */
-const STAMP = { client: 'operator', content: 'hidden' };
+export const AUTOMATIC_HIDE = { client: 'operator', content: 'hidden' };
 
 /**
  * Finds the hide that covers a version that the log lacks.
@@ -68,7 +68,7 @@ export async function hideLaterVersions(
   }
 
   const targets = [...pendingHides.values()].map((hide) => ({ ...hide, isAwaited: true }));
-  await appendHideMarks(engine, targets, STAMP);
+  await appendHideMarks(engine, targets, AUTOMATIC_HIDE);
 }
 
 /**
@@ -78,7 +78,7 @@ export async function hideLaterVersions(
 export async function markArrivedEntries(engine: LogEngine, hiddenEntries: HiddenEntries): Promise<void> {
   for (const hide of hiddenEntries.listArrived()) {
     // Every node does this. With the same ID, the mark is stored once.
-    const stamp = { ...STAMP, id: `hidden-${sha256Hex(entryKey(hide)).slice(0, 32)}` };
+    const stamp = { ...AUTOMATIC_HIDE, id: `hidden-${sha256Hex(entryKey(hide)).slice(0, 32)}` };
     await appendHideMarks(engine, [{ ...hide, isAwaited: false }], stamp).catch(onHubError(() => undefined));
   }
 }

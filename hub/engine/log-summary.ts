@@ -71,6 +71,15 @@ export class LogSummary {
   }
 
   /**
+   * Whether a version has a previous or a next one.
+   * @throws HubError if the log cannot be read
+   */
+  async isLinked(key: string): Promise<boolean> {
+    await this.catchUp();
+    return this.adjacentVersions.has(key);
+  }
+
+  /**
    * Returns the last mark on any version of an entry, or `undefined` if a version was published after that mark.
    * @throws HubError if the log cannot be read
    */

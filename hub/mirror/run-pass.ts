@@ -80,7 +80,7 @@ async function publish(
     // This process may stall for any time after that check, while another node takes the mirror over. With an `epoch`,
     // the log then rejects the write.
     const epoch = sharing.isShared ? publisher : undefined;
-    for (const result of await handlePublish(hub, identity, batch, { epoch })) {
+    for (const result of await handlePublish(hub, identity, batch, { sender: 'mirror', epoch })) {
       if (!('error' in result)) {
         if (!result.duplicate) storedCount++;
       } else if (result.error.code !== 'id_conflict') rejections.push(`${result.id}: ${result.error.message}`);

@@ -7,8 +7,8 @@ import { parseRequest } from '../../core/model/protocol/requests';
 import { limitsSchema, parseWithSchema } from '../../core/model/protocol/schemas';
 import type { AdminRequest } from '../cluster/cluster-admin';
 import type { ClusterNode } from '../cluster/open';
+import { importEntries, importSchema } from '../engine/import-entries';
 import { reportUnconfirmedNodes } from '../engine/log-engine';
-import { importEntries, importSchema } from '../engine/propose-entries';
 import { createMirrorActions } from '../mirror/mirror-actions';
 import type { MirrorService } from '../mirror/mirror-service';
 import { createOrganizationActions } from '../mirror/organization/organization-actions';
@@ -93,7 +93,7 @@ export function createControlActions(deps: ControlDeps): ReadonlyMap<string, Con
     // The log is append-only, so a backup can safely copy everything up to this position while the hub is running.
     backup_point: () => Promise.resolve(deps.openedEngine.engine.durableEnd()),
     import: createAction(importSchema, async ({ entries }) => ({
-      results: await importEntries(deps.openedEngine.engine, entries as readonly StampedEntry[]),
+      results: await importEntries(deps, entries as readonly StampedEntry[]),
     })),
     ...createMirrorActions(deps.mirrors),
     ...createOrganizationActions(deps.organizations, deps.mirrors),

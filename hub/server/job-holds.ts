@@ -61,7 +61,7 @@ async function findReadable({ lines, hiddenEntries }: HubContext, project: strin
 }
 
 /** Whether the share job sent this entry. A repository's token counts even without `tool`, which any client can leave out. */
-export const isFromJob = ({ credential }: ClientIdentity, { meta }: PublishedEntry): boolean =>
+export const isFromJob = ({ credential }: ClientIdentity, { meta }: Pick<PublishedEntry, 'meta'>): boolean =>
   credential === 'repository' || meta?.tool?.startsWith(JOB_TOOL) === true;
 
 /** @param nameHold is needed only for a hold that the job is told about */

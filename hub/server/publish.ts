@@ -1,28 +1,28 @@
 /**
- * Handles `publish` requests. Scans the entries for secrets, stamps them, proposes them as one batch and returns a
- * result for each entry.
+ * Handles `publish` requests. Scans the entries for secrets, stamps them, passes them through the log's entrance
+ * and returns a result for each entry.
  */
 
 import { HubError, toWireCode } from '../../core/base/errors';
+import type { SerialQueue } from '../../core/base/serial-queue';
 import { isAdoptionEntry } from '../../core/model/entry/adoption-id';
 import type { PublishedEntry } from '../../core/model/entry/entry';
 import { ACCEPT_TOOL, isMergeTool } from '../../core/model/entry/stage';
 import { encodeJsonString } from '../../core/model/protocol/log-line';
 import { type PublishResult, toWireError } from '../../core/model/protocol/responses';
 import { checkForSecrets, type FoundSecret } from '../../core/model/protocol/secret-scanner';
-import { hideLaterVersions } from '../engine/later-versions';
-import { proposeEntries } from '../engine/propose-entries';
+import { type Admission, admitVersions, storeVersions } from '../engine/entrance';
 import type { AcceptedEntry, EntryResult } from '../state/commands';
 import { parseLineTail } from '../store/log-reader';
 import type { ClientIdentity } from './authenticator';
 import type { HubContext } from './hub-context';
+import { findJobHolds, isFromJob } from './job-holds';
 
-interface PublishOptions {
-  /** The rejections of the entries that would bring withheld text back. */
-  readonly holds?: ReadonlyMap<PublishedEntry, HubError> | undefined;
-  /** The epoch of the mirror that sends the entries, if another node could take that mirror over. */
-  readonly epoch?: string | undefined;
-}
+type PublishOptions =
+  /** The session's queue keeps a request that needs no lookups from overtaking one that does. */
+  | { readonly sender: 'session'; readonly queue: SerialQueue }
+  /** A mirror has asked the gate already. It has an epoch if another node could take it over. */
+  | { readonly sender: 'mirror'; readonly epoch: string | undefined };
 
 /**
  * Publishes a batch.
@@ -32,16 +32,13 @@ export const handlePublish = (
   context: HubContext,
   identity: ClientIdentity,
   entries: readonly PublishedEntry[],
-  options: PublishOptions = {},
+  options: PublishOptions,
 ): Promise<readonly PublishResult[]> => new BatchPublisher(context, identity, options).publish(entries);
 
 class BatchPublisher {
   /** Whether the project is mirrored and the sender isn't its repository. Such a sender's versions become drafts. */
   private readonly isMirrored: boolean;
-  /**
-   * The versions that skip the promotion and retraction checks, because the hub already has them. For example, a client
-   * resends versions after a restore.
-   */
+  /** The promotions that the hub already has. For example, a client resends versions after a restore. */
   private readonly storedIds = new Set<string>();
   /** The secrets that the sender has chosen to share, by entry ID. */
   private readonly allowedSecrets = new Map<string, FoundSecret>();
@@ -56,43 +53,41 @@ class BatchPublisher {
   }
 
   async publish(entries: readonly PublishedEntry[]): Promise<readonly PublishResult[]> {
-    const { engine, hiddenEntries } = this.context;
-    const entriesToLookUp = entries.filter((entry) => this.needsLookup(entry));
-    for (const { id } of entriesToLookUp) {
-      const storedLine = await engine.find({ origin: this.identity.project, id });
-      if (storedLine !== undefined) this.storedIds.add(id);
-    }
-    const entryResults = await proposeEntries(
-      engine,
-      entries,
-      (entry) => this.checkAndStamp(entry),
-      this.options.epoch,
-      (versions) => hideLaterVersions(engine, hiddenEntries, versions),
-    );
+    const { options } = this;
+    const admission = await (options.sender === 'session'
+      ? options.queue.run(() => this.admit(entries))
+      : this.admit(entries, options.epoch));
+    const entryResults = await storeVersions(this.context.engine, admission);
     const results = entryResults.map((result) => this.addWithheldMark(toPublishResult(result)));
     this.auditAllowedSecrets(results);
     if (!this.isMirrored) return results;
     return this.addDraftMarks(entries, results);
   }
 
-  /** Whether the promotion or retraction check may reject the entry, unless the hub already has it. */
-  private needsLookup(entry: PublishedEntry): boolean {
-    if (this.isMirrored && isPromotion(entry)) return true;
-    if (entry.supersedes === undefined) return false;
-    return this.context.hiddenEntries.isRedacted({ origin: this.identity.project, id: entry.supersedes });
+  private async admit(entries: readonly PublishedEntry[], epoch?: string): Promise<Admission> {
+    const { context, identity } = this;
+    const promotions = this.isMirrored ? entries.filter(isPromotion) : [];
+    for (const { id } of promotions) {
+      const storedLine = await context.engine.find({ origin: identity.project, id });
+      if (storedLine !== undefined) this.storedIds.add(id);
+    }
+
+    const jobEntries = this.options.sender === 'session' ? entries.filter((entry) => isFromJob(identity, entry)) : [];
+    const holds = jobEntries.length > 0 ? await findJobHolds(context, identity.project, jobEntries) : undefined;
+    return admitVersions(context, entries, {
+      stamp: (entry) => this.checkAndStamp(entry, holds?.get(entry)),
+      hasPassedGate: (version) => isFromJob(identity, version),
+      epoch,
+    });
   }
 
   /** @throws HubError that rejects only this entry */
-  private checkAndStamp(entry: PublishedEntry): AcceptedEntry {
-    const { hiddenEntries } = this.context;
-    const hold = this.options.holds?.get(entry);
+  private checkAndStamp(entry: PublishedEntry, hold: HubError | undefined): AcceptedEntry {
     if (hold !== undefined) throw hold;
     const allowedSecret = checkForSecrets(entry);
     if (allowedSecret !== undefined) this.allowedSecrets.set(entry.id, allowedSecret);
     const version = this.isMirrored ? markAsDraft(entry, this.identity.project, this.storedIds) : entry;
-    const stampedEntry = stampEntry(version, this.identity);
-    if (!this.storedIds.has(entry.id)) hiddenEntries.checkVersion(stampedEntry);
-    return stampedEntry;
+    return stampEntry(version, this.identity);
   }
 
   /** Tells the sender that readers don't get a version. Otherwise, sharing it again would seem to bring it back. */

@@ -6,7 +6,6 @@
 import { type ErrorCode, HubError, toWireCode } from '../../core/base/errors';
 import type { Clock } from '../../core/base/program-io';
 import { SerialQueue } from '../../core/base/serial-queue';
-import type { PublishedEntry } from '../../core/model/entry/entry';
 import type { HeldFiles } from '../../core/model/entry/held-files';
 import type { Cursor } from '../../core/model/protocol/log-line';
 import { accessKey } from '../../core/model/protocol/read-access';
@@ -20,14 +19,12 @@ import { type AdminContext, handleAdminRequest, type HubAdminRequest, isAdminReq
 import { type ClientIdentity, findTrustError, getAuditName, hasExpired, type SessionIdentity } from './authenticator';
 import type { DailyQuota } from './daily-quota';
 import type { Feed, FeedListener } from './feed';
-import { findJobHolds, isFromJob } from './job-holds';
 import type { LastSeen } from './last-seen';
 import { createLineFilter, findLastBefore, type LineFilter } from './line-filter';
 import { getRequestCost, requirePermission } from './permissions';
 import { handlePublish } from './publish';
 import type { RateLimiter } from './rate-limiter';
 import { listReadableArchivedProjects, findReadableHeldFiles } from './readable-mirrors';
-import { findRepeatedVersions } from './repeated-versions';
 import type { RequestGate } from './request-gate';
 import { encodeEntriesFrame, encodePageFrame, type SessionSocket, encodeTextFrame } from './session-socket';
 import type { WebUiSignIn } from './web-ui-sign-in';
@@ -60,12 +57,6 @@ function getRequestNumber(value: unknown): number | null {
   return Number.isSafeInteger(requestNumber) && requestNumber >= 0 ? requestNumber : null;
 }
 
-/**
- * The extra rate limit cost of resending a redacted entry. Each resend makes the hub search for copies of the entry
- * again.
- */
-const REDACTED_RESEND_COST = 100;
-
 const REVOKED_ERROR = new HubError('unauthenticated', 'This token was revoked or replaced.');
 
 /** This error makes the client reconnect, and it renews its sign-in first if it can. */
@@ -85,7 +76,7 @@ export class Session {
   private listener: FeedListener | undefined;
   /** Serializes page reads, to limit memory use. */
   private readonly pageQueue = new SerialQueue();
-  private readonly holdQueue = new SerialQueue();
+  private readonly entranceQueue = new SerialQueue();
   private idleWaiters: (() => void)[] = [];
   /**
    * Whether a request to revoke permissions is in progress. Tracking this state lets operators who revoke their own
@@ -334,19 +325,19 @@ export class Session {
   private async publish(request: RequestOfKind<'publish'>): Promise<void> {
     const { entries } = request;
     const requestNumber = request.request;
-    const { quota, hiddenEntries, countEvent } = this.context;
+    const { quota, countEvent } = this.context;
     const identity = this.requireClient();
 
     try {
-      const redactedEntries = entries.filter(({ id }) => hiddenEntries.isRedacted({ origin: identity.project, id }));
-      this.spend(entries.length + redactedEntries.length * REDACTED_RESEND_COST);
+      this.spend(entries.length);
       const quotaOwner = identity.person ?? identity.client;
       const requestBytes = this.pendingRequests.get(requestNumber) ?? 0;
       await quota?.assertAvailable(quotaOwner, requestBytes);
 
-      // The queue keeps a request that needs no lookups from overtaking one that does.
-      const holds = await this.holdQueue.run(() => this.findHolds(identity, entries));
-      const results = await handlePublish(this.context, identity, entries, { holds });
+      const results = await handlePublish(this.context, identity, entries, {
+        sender: 'session',
+        queue: this.entranceQueue,
+      });
       for (const result of results) {
         if ('error' in result) countEvent('refused entry', result.error.code);
       }
@@ -355,18 +346,6 @@ export class Session {
       if (error instanceof HubError) entries.forEach(() => countEvent('refused entry', error.code));
       throw error;
     }
-  }
-
-  private async findHolds(
-    identity: ClientIdentity,
-    entries: readonly PublishedEntry[],
-  ): Promise<ReadonlyMap<PublishedEntry, HubError>> {
-    const { context } = this;
-    const jobEntries = entries.filter((entry) => isFromJob(identity, entry));
-    const otherEntries = entries.filter((entry) => !isFromJob(identity, entry));
-    const repeats = await findRepeatedVersions(context, identity.project, otherEntries);
-    if (jobEntries.length === 0) return repeats;
-    return new Map([...repeats, ...(await findJobHolds(context, identity.project, jobEntries))]);
   }
 
   private spend(cost: number): void {

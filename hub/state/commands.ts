@@ -47,8 +47,14 @@ export type StampedMark = DeepReadonly<z.infer<typeof stampedMarkSchema>>;
 
 /** A command as sent between nodes, excluding entry content. */
 export const commandSchema = z.discriminatedUnion('kind', [
-  /** `epoch` is the ID of a mirror's publisher. The entries are refused if another node has since taken over. */
-  z.object({ kind: z.literal('publish'), entries: z.array(acceptedEntrySchema), epoch: z.string().optional() }),
+  z.object({
+    kind: z.literal('publish'),
+    entries: z.array(acceptedEntrySchema),
+    /** The ID of a mirror's publisher. The entries are refused if another node has since taken over. */
+    epoch: z.string().optional(),
+    /** The sequence number of the last mark that the entrance knew. Stored commands without it replay unchanged. */
+    checkedAt: z.int().min(0).optional(),
+  }),
   /** With `takesIds`, the mark redacts entries that the log lacks. An empty placeholder takes each of their IDs. */
   z.object({ kind: z.literal('mark'), mark: stampedMarkSchema, takesIds: z.literal(true).optional() }),
   /**
@@ -146,8 +152,19 @@ export interface AcceptedEntry extends Omit<StampedEntry, 'content'> {
   readonly content: Uint8Array;
 }
 
+declare const ADMITTED: unique symbol;
+/** A version that has passed the entrance (`hub/engine/entrance.ts`). No other module can make one. */
+export type AdmittedEntry = AcceptedEntry & { readonly [ADMITTED]: true };
+
+export interface PublishCommand {
+  readonly kind: 'publish';
+  readonly entries: readonly AdmittedEntry[];
+  readonly epoch?: string | undefined;
+  readonly checkedAt?: number | undefined;
+}
+
 export type Command =
-  | { readonly kind: 'publish'; readonly entries: readonly AcceptedEntry[]; readonly epoch?: string | undefined }
+  | PublishCommand
   | Exclude<DeepReadonly<z.infer<typeof commandSchema>>, { readonly kind: 'publish' }>;
 
 export type CommandFields<Kind extends Command['kind']> = Omit<Extract<Command, { readonly kind: Kind }>, 'kind'>;

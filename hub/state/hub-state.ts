@@ -36,6 +36,7 @@ import {
   type ClientTable,
 } from './client-table';
 import type { AcceptedEntry, Command, CommandFields, CommandResult, EntryResult, StampedMark } from './commands';
+import { createEarlyEditError, type Erasure, type Erasures, findOvertakenEdits } from './erasures';
 import { withEnrolled, withIdentity, withRenewed } from './identities';
 import { validateNotLinked, withJob, withLinked } from './links';
 import {
@@ -94,6 +95,8 @@ export class HubState {
   head: Cursor;
   private nextSequence: number;
   readonly directory: ClientDirectory;
+  /** The engine fills this in. A cluster node needs all erasures, and any other engine those since its start. */
+  readonly erasures = new Map<string, Erasure>();
 
   /** @param initialState If the end of the log was lost, `nextSequence` skips the lost sequence numbers. */
   constructor(initialState: { readonly head: Cursor; readonly nextSequence?: number; readonly clients: ClientTable }) {
@@ -122,7 +125,7 @@ export class HubState {
   plan(commands: readonly Command[], receivedAt: string, lookUpEntry: EntryLookup, seed?: string): Plan {
     const previousHead = this.head;
     const planner = new BatchPlanner(previousHead, this.nextSequence, this.clients, receivedAt, lookUpEntry, seed);
-    const results = commands.map((command) => planner.apply(command));
+    const results = commands.map((command) => planner.apply(command, this.erasures));
     const { head, lines, redactedSequences } = planner;
     const clients = planner.clients === this.clients ? undefined : planner.clients;
 
@@ -138,6 +141,17 @@ export class HubState {
 
 export const createUnknownEntryError = (origin: string, id: string): HubError =>
   new HubError('invalid', `Entry ${origin}/${id} was not found on this hub.`, { subcode: 'unknown_entry' });
+
+/** An entry whose ID is taken is a duplicate if it is identical, and a conflict otherwise. */
+export function compareWithStored(entry: AcceptedEntry, existingEntry: IndexedEntry): EntryResult {
+  const { id } = entry;
+  const hasSameMetadata = existingEntry.type === entry.type && existingEntry.supersedes === entry.supersedes;
+  const isDuplicate = hasSameMetadata && existingEntry.contentHash === hashContent(sha256, entry.content);
+  if (isDuplicate) return { kind: 'duplicate', id, sequence: existingEntry.sequence };
+
+  const message = `Another entry already has the ID ${id}. To share a change, use a new ID that supersedes the old one.`;
+  return { kind: 'refused', id, error: new HubError('id_conflict', message) };
+}
 
 const PLACEHOLDER_TEXT = 'Erased before a restore';
 
@@ -166,11 +180,11 @@ class BatchPlanner {
     this.batchFirstSequence = nextSequence;
   }
 
-  apply(command: Command): CommandResult {
+  apply(command: Command, erasures: Erasures): CommandResult {
     const { clients } = this;
     switch (command.kind) {
       case 'publish':
-        return this.publish(command);
+        return this.publish(command, erasures);
       case 'mark':
         return this.mark(command);
       case 'register':
@@ -234,34 +248,33 @@ class BatchPlanner {
     }
   }
 
-  private publish({ entries, epoch }: CommandFields<'publish'>): CommandResult {
+  private publish(
+    { entries, epoch, checkedAt = Infinity }: CommandFields<'publish'>,
+    erasures: Erasures,
+  ): CommandResult {
+    const overtakenEdits = findOvertakenEdits(erasures, entries, checkedAt);
+    // The command may have put erased text back in the Raft log. Redacting again purges that log.
+    for (const { erasedSequences } of new Set(overtakenEdits.values())) this.redactedSequences.push(...erasedSequences);
+
     const hasOldEpoch = epoch !== undefined && !isCurrentEpoch(this.clients, epoch);
     if (hasOldEpoch) return { kind: 'refused', error: createOldEpochError() };
-    const results = entries.map((entry) => this.publishEntry(entry));
+    const results = entries.map((entry) => this.publishEntry(entry, overtakenEdits));
     return { kind: 'published', entries: results };
   }
 
-  /** Stores a new entry. An entry whose ID is taken is a duplicate if it is identical, and a conflict otherwise. */
-  private publishEntry(entry: AcceptedEntry): EntryResult {
+  private publishEntry(entry: AcceptedEntry, overtakenEdits: Erasures): EntryResult {
     const { id } = entry;
     const existingEntry = this.find(entry);
     if (existingEntry instanceof HubError) return { kind: 'refused', id, error: existingEntry };
-    if (existingEntry === undefined) {
-      const sequence = this.append(entry);
-      return { kind: 'stored', id, sequence };
-    }
-
-    const hasSameMetadata = existingEntry.type === entry.type && existingEntry.supersedes === entry.supersedes;
-    const isDuplicate = hasSameMetadata && existingEntry.contentHash === hashContent(sha256, entry.content);
-    if (isDuplicate) {
-      // Redact the entry again, because the duplicate command contains the text and may have put it back in the Raft
-      // log.
+    if (existingEntry !== undefined) {
+      // Redact the entry again, because the command may have put its text back in the Raft log.
       if (existingEntry.isBlank === true) this.redactedSequences.push(existingEntry.sequence);
-      return { kind: 'duplicate', id, sequence: existingEntry.sequence };
+      return compareWithStored(entry, existingEntry);
     }
 
-    const message = `Another entry already has the ID ${id}. To share a change, use a new ID that supersedes the old one.`;
-    return { kind: 'refused', id, error: new HubError('id_conflict', message) };
+    if (overtakenEdits.size > 0 && overtakenEdits.has(entryKey(entry)))
+      return { kind: 'refused', id, error: createEarlyEditError(entry) };
+    return { kind: 'stored', id, sequence: this.append(entry) };
   }
 
   private find(entry: Pick<AcceptedEntry, 'origin' | 'id'>): IndexedEntry | HubError | undefined {

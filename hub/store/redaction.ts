@@ -6,7 +6,8 @@
  */
 
 import path from 'node:path';
-import type { Mark } from '../../core/model/entry/entry';
+import { tryParseJson } from '../../core/base/try-parse-json';
+import { entryKey, type Mark, type StampedEntry } from '../../core/model/entry/entry';
 import {
   readAscii,
   CONTENT_HASH_CHARS,
@@ -143,17 +144,37 @@ export async function blankCopies(
     if (bytes === undefined || bytes.length === 0) continue;
     texts ??= await Promise.all(locations.map(async (location) => [location, await readContent(location)] as const));
     const ranges = texts.flatMap(([location, text]) => findCopies(bytes, location, text));
+    if (name === DISCARDED_FILE || name.endsWith('.rejected')) {
+      for (const edit of findUncommittedEdits(bytes, locations)) ranges.push(...findCopiesById(bytes, edit));
+    }
     if (ranges.length > 0) await closeAfter(await disk.open(copyFile, 'update'), (file) => blankTexts(file, ranges));
   }
 }
 
-/**
- * Finds copies of an entry. Lines are matched by ID, including torn lines. If a line's ID is corrupt, the line is
- * matched by content instead.
- */
-function findCopies(bytes: Buffer, { id, origin }: TextLocation, text: Uint8Array): readonly Range[] {
-  const ranges: Range[] = [];
+type Version = Pick<StampedEntry, 'origin' | 'id' | 'supersedes'>;
 
+/**
+ * Finds the later versions of erased ones among a node's discarded entries. They were written before the erasure, so
+ * they may have its text, and the entrance would reject them.
+ */
+function findUncommittedEdits(bytes: Buffer, erasedVersions: readonly Version[]): Version[] {
+  const lines = bytes.toString('utf8').split('\n');
+  const versions = lines.map((line) => tryParseJson(line) as Version | undefined);
+  const erasedKeys = new Set(erasedVersions.map(entryKey));
+  const edits: Version[] = [];
+  // A node stores an edit after the version that it supersedes.
+  for (const version of versions) {
+    if (version?.supersedes === undefined) continue;
+    if (!erasedKeys.has(entryKey({ origin: version.origin, id: version.supersedes }))) continue;
+    erasedKeys.add(entryKey(version));
+    edits.push(version);
+  }
+  return edits;
+}
+
+/** Finds the content of a version's lines, including torn ones. */
+function findCopiesById(bytes: Buffer, { id, origin }: Version): Range[] {
+  const ranges: Range[] = [];
   const idPrefix = Buffer.from(`{"id":"${id}",`);
   for (
     let matchOffset = bytes.indexOf(idPrefix);
@@ -166,12 +187,17 @@ function findCopies(bytes: Buffer, { id, origin }: TextLocation, text: Uint8Arra
     if (contentFieldOffset === -1 || contentFieldOffset >= lineEnd) continue;
     const offset = contentFieldOffset + CONTENT_PREFIX.length;
     const closingQuote = findStringEnd(bytes.subarray(0, lineEnd), offset);
-    const lineTail = closingQuote === -1 ? '' : bytes.toString('utf8', closingQuote, lineEnd);
-    const statedOrigin = /"origin":"([^"]*)"/.exec(lineTail)?.[1] ?? origin;
+    // A discarded entry has its origin before the content, and a log line after it.
+    const statedOrigin = /"origin":"([^"]*)"/.exec(bytes.toString('utf8', matchOffset, lineEnd))?.[1] ?? origin;
     if (statedOrigin === origin)
       ranges.push({ offset, length: (closingQuote === -1 ? lineEnd : closingQuote) - offset });
   }
+  return ranges;
+}
 
+/** Finds copies of an entry. If a line's ID is corrupt, the line is matched by content instead. */
+function findCopies(bytes: Buffer, version: Version, text: Uint8Array): readonly Range[] {
+  const ranges = findCopiesById(bytes, version);
   const contentField = Buffer.concat([CONTENT_PREFIX, text, Buffer.from('"')]);
   for (
     let matchOffset = bytes.indexOf(contentField);

@@ -2,7 +2,7 @@
 
 import type { StampedEntry } from '../../core/model/entry/entry';
 import { encodeJsonString } from '../../core/model/protocol/log-line';
-import type { AcceptedEntry, Command } from '../../hub/state/commands';
+import type { AcceptedEntry, AdmittedEntry, Command } from '../../hub/state/commands';
 import type { ClientRecord } from '../../hub/state/records';
 
 export const entry = (id: string, more: Partial<StampedEntry> = {}): StampedEntry => ({
@@ -20,9 +20,10 @@ export const accepted = (stamped: StampedEntry): AcceptedEntry => ({
   content: encodeJsonString(stamped.content),
 });
 
+/** Builds a command that skips the entrance, to test what is behind it. */
 export const publish = (...entries: readonly StampedEntry[]): Command => ({
   kind: 'publish',
-  entries: entries.map(accepted),
+  entries: entries.map(accepted) as AdmittedEntry[],
 });
 
 export const record = (id: string, more: Partial<ClientRecord> = {}): ClientRecord => ({

@@ -20,6 +20,7 @@ import { type LogLine, StoredLine } from '../../store/log-reader';
 import { resolveBatch, EngineLoop, type QueuedCommand } from '../batch';
 import { BEHIND_MESSAGE, Freshness } from '../freshness';
 import type { EngineStatus, LogEngine, RunningNode } from '../log-engine';
+import { recordErasures } from '../record-erasures';
 import { type LogStatements, type SharedLog, LogUnreachableError, withChanges } from './shared-log';
 
 /** The live hub processes that share the log. Only processes that accept clients have an address. */
@@ -137,6 +138,7 @@ class SharedEngine {
     this.freshness = new Freshness(options.maxAuthAgeMs, () => clock.monotonic());
     const head = { sequence: 0, digest: emptyLogEnd(log.hubId).digest };
     this.state = new HubState({ head, clients: NO_CLIENTS });
+    this.loop.on('lines', (lines) => recordErasures(this.state, lines));
   }
 
   /** Loads the log head and the clients, without reading any log lines. */

@@ -377,7 +377,7 @@ export const mutants = [
     name: 'T16 stores a queued version after its entry was redacted',
     tests: ['test/integration/hub/publish-listen.test.ts'],
     grep: 'written before a redaction',
-    edits: [['BatchPublisher.checkAndStamp', 'hiddenEntries.checkVersion(stampedEntry);', 'void hiddenEntries;']],
+    edits: [['ErasureCheck.findRejection', 'repeatError ?? earlyEditError', 'repeatError']],
   },
   {
     name: "T08 a client can retract other users' entries",

@@ -1,6 +1,7 @@
 // Mutants that bring back what was erased, hidden or removed, after a restore or a failover. See mutants.mjs for the format.
 
 const RESTORES = ['test/fault-injection/failure-modes/erasures-after-restore.test.ts'];
+const ENTRANCE = ['test/fault-injection/failure-modes/entrance.test.ts'];
 const REPLAY = ['test/unit/hub/engine/replay-marks.test.ts'];
 const HIDES = ['test/unit/hub/engine/hides.test.ts'];
 const LINES = ['test/fault-injection/failure-modes/lines-after-restore.test.ts'];
@@ -40,10 +41,52 @@ const MUTANTS = [
     edits: [['LedgerUpdater.applyMissedRetractions', 'ids.length > 0', 'false']],
   },
   {
+    name: 'entrance: the text of an erased version reaches the engine',
+    tests: ENTRANCE,
+    grep: 'single hub.*repair has dropped',
+    edits: [['ErasureCheck.findResult', 'this.log.hiddenEntries.isRedacted(version)', 'false']],
+  },
+  {
+    name: 'entrance: an edit passes if a file has it before the rejected one',
+    tests: ENTRANCE,
+    grep: 'single hub.*imports and replays',
+    edits: [['ErasureCheck.check', 'previous !== undefined', 'false']],
+  },
+  {
+    name: 'entrance: an earlier version brings back erased text',
+    tests: ENTRANCE,
+    grep: 'single hub.*earlier versions',
+    edits: [['wouldErase', 'eraser === undefined', 'true']],
+  },
+  {
+    name: 'entrance: an earlier version brings back hidden text',
+    tests: ENTRANCE,
+    grep: 'single hub.*earlier versions',
+    edits: [['hideLostVersions', 'hidden.size === 0', 'true']],
+  },
+  {
+    name: 'entrance: a discarded edit keeps erased text',
+    tests: ENTRANCE,
+    grep: 'single hub.*discarded edits',
+    edits: [['findUncommittedEdits', 'edits.push(version);', '']],
+  },
+  {
+    name: 'entrance: the state machine stores an edit that an erasure has overtaken',
+    tests: ['test/integration/conformance/engine'],
+    grep: 'an erasure has overtaken',
+    edits: [['findOvertakenEdits', 'erasures.size === 0', 'true']],
+  },
+  {
     name: 'withheld versions: a user can send the erased text',
     tests: RESTORES,
     grep: 'single hub.*has missed the entry',
-    edits: [['RepeatFinder.findRejection', 'version.hash === getHash()', 'false']],
+    edits: [['hasSameText', 'stored.contentHash === hashContent(sha256, content)', 'false']],
+  },
+  {
+    name: 'entrance: another parser brings back an erased file',
+    tests: ENTRANCE,
+    grep: 'single hub.*imports and replays',
+    edits: [['hasSameText', 'stored.sourceHash !== undefined', 'false']],
   },
   {
     name: 'withheld versions: a later version that is queued again counts as retracted',

@@ -5,10 +5,11 @@ import { HubError } from '../../../../core/base/errors';
 import { sha256 } from '../../../../core/machine/files/sha256';
 import type { StoredMark, StampedEntry } from '../../../../core/model/entry/entry';
 import { computeEmptyLogDigest } from '../../../../core/model/protocol/log-line';
+import { admitVersions, storeVersions } from '../../../../hub/engine/entrance';
 import { HiddenEntries } from '../../../../hub/engine/hidden-entries';
 import type { LogEngine } from '../../../../hub/engine/log-engine';
+import { LogSummary } from '../../../../hub/engine/log-summary';
 import { markEntries, OPERATOR } from '../../../../hub/engine/mark-entries';
-import { proposeEntries } from '../../../../hub/engine/propose-entries';
 import { ChainChecker } from '../../../../hub/store/integrity/hash-chain';
 import { parseMark } from '../../../../hub/store/log-reader';
 import { accepted, entry, publish } from '../../../support/entries';
@@ -20,8 +21,11 @@ const EACH = 12;
 
 type Told = readonly (readonly [kind: string, sequenceOrCode: number | string])[];
 
+/** Publishes through an entrance that knows no marks, as if they had all been committed after its check. */
 async function told(engine: LogEngine, ...entries: readonly StampedEntry[]): Promise<Told> {
-  return (await proposeEntries(engine, entries, accepted)).map((outcome) =>
+  const log = { engine, hiddenEntries: new HiddenEntries(), summary: new LogSummary(engine) };
+  const admission = await admitVersions(log, entries, { stamp: accepted });
+  return (await storeVersions(engine, admission)).map((outcome) =>
     outcome.kind === 'refused' ? [outcome.kind, outcome.error.code] : [outcome.kind, outcome.sequence],
   );
 }
@@ -147,6 +151,21 @@ export function appendCases(inLab: InLab): void {
           assert.doesNotMatch(text, /Secret/);
         }
       }
+    }),
+  );
+
+  it(
+    'refuses the edits that an erasure has overtaken, and stores a correction',
+    inLab(async (_, opened) => {
+      await told(opened, entry('e-1'));
+      assert.equal(await mark(opened, 'redacted', 'e-1'), 'marked');
+      const edits = [entry('e-2', { supersedes: 'e-1' }), entry('e-3', { supersedes: 'e-2' })];
+      const correction = entry('e-4', { supersedes: 'e-1', timestamp: '2099-01-01T00:00:00Z' });
+      assert.deepEqual(await told(opened, ...edits, correction), [
+        ['refused', 'invalid'],
+        ['refused', 'invalid'],
+        ['stored', 3],
+      ]);
     }),
   );
 

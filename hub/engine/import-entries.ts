@@ -1,0 +1,34 @@
+/** Stores the versions of `ctx hub import` and `ctx hub rejected --replay`, which skip the scanner and the quotas. */
+
+import * as z from 'zod';
+import { MAX_BATCH_ENTRIES } from '../../core/base/limits';
+import type { StampedEntry } from '../../core/model/entry/entry';
+import { encodeJsonString } from '../../core/model/protocol/log-line';
+import { stampedFields } from '../../core/model/protocol/requests';
+import type { AcceptedEntry } from '../state/commands';
+import { admitVersions, storeVersions } from './entrance';
+import type { MarkedLog } from './erasure-check';
+
+/** The parameters of the `import` control action: entries that already have a project and a client. */
+export const importSchema = z.object({ entries: z.array(z.strictObject(stampedFields)).max(MAX_BATCH_ENTRIES) });
+
+export const importOutcomeSchema = z.object({
+  kind: z.enum(['stored', 'duplicate', 'refused']),
+  reason: z.string().optional(),
+});
+export type ImportOutcome = Readonly<z.infer<typeof importOutcomeSchema>>;
+
+/**
+ * Imports a batch of stamped entries.
+ * @throws HubError if the whole batch fails
+ */
+export async function importEntries(
+  log: MarkedLog,
+  entries: readonly StampedEntry[],
+): Promise<readonly ImportOutcome[]> {
+  const stamp = (entry: StampedEntry): AcceptedEntry => ({ ...entry, content: encodeJsonString(entry.content) });
+  const results = await storeVersions(log.engine, await admitVersions(log, entries, { stamp }));
+  return results.map((result) =>
+    result.kind === 'refused' ? { kind: 'refused', reason: result.error.message } : { kind: result.kind },
+  );
+}
