@@ -35,6 +35,8 @@ export interface JoinOptions {
   readonly key: () => HubKey;
   /** Replaces this node's hub key with the cluster's key. */
   readonly replaceKey: (pem: string) => Promise<void>;
+  /** Called before a single hub's data becomes a cluster's, while it can still be opened as a single hub's. */
+  readonly beforeConversion?: () => Promise<void>;
   readonly warn: (message: string) => void;
   readonly onProgress?: (doneBytes: number, totalBytes: number) => void;
   readonly bootstrapView?: BootstrapView;

@@ -79,6 +79,7 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNode> {
     );
   }
 
+  await options.beforeConversion?.();
   const store = await openStore({ ...options, now: Date.now });
   // Convert a single hub to a one-node cluster with the same log. It is safe to generate a new UID, because no peer
   // knows the old one.

@@ -16,7 +16,10 @@ import { recordMarks } from '../engine/access-recorder';
 import { openFileEngine } from '../engine/file-engine';
 import type { LogEngine } from '../engine/log-engine';
 import { auditPath, openAuditLog } from '../monitoring/audit-log';
+import { recover, type Recovery, type RecoveryOptions } from '../runtime/recovery';
+import { describeRecovery } from '../runtime/recovery-report';
 import type { HubCommandContext } from '../runtime/serve';
+import { readHubKeys } from '../store/restore';
 
 export type { HubCommandContext };
 
@@ -83,14 +86,29 @@ export class CommandRun<Flags extends CommandFlags = CommandFlags> {
 
   /** Opens the log of a stopped single-node hub. The caller must hold the lock. */
   readonly withEngine = async <T>(work: (engine: LogEngine) => Promise<T>): Promise<T> => {
-    const warn = (message: string): void => this.io.stderr(`ctx: ${message}\n`);
-    const engine = await openFileEngine({ folder: this.dataDir, warn, keepsFormat: true });
+    const engine = await openFileEngine({ folder: this.dataDir, warn: this.warn, keepsFormat: true });
     try {
       return await work(engine);
     } finally {
       await engine.close();
     }
   };
+
+  /** Runs the recovery of a start on a stopped hub, so that a command doesn't work on data that lacks an erasure. */
+  readonly recover = async (
+    engine: LogEngine,
+    sources?: Pick<RecoveryOptions, 'hubKeys' | 'restore'>,
+  ): Promise<Recovery> => {
+    const { dataDir, warn, io } = this;
+    const hubKeys = await readHubKeys(nodeDisk, dataFiles(dataDir));
+    const recovery = await recover(engine, { dataDir, warn, signal: io.signal, hubKeys, ...sources });
+    // A restore has its own report.
+    const notice = sources === undefined ? describeRecovery(recovery) : undefined;
+    if (notice !== undefined) warn(notice);
+    return recovery;
+  };
+
+  private readonly warn = (message: string): void => this.io.stderr(`ctx: ${message}\n`);
 
   /**
    * Locks the data directory and opens its log.
@@ -100,7 +118,10 @@ export class CommandRun<Flags extends CommandFlags = CommandFlags> {
     this.withLock(async () => {
       await assertNotInDatabase(nodeDisk, this.dataDir);
       await assertNotClusterNode(nodeDisk, this.dataDir, clusterAdvice);
-      return this.withEngine((engine) => this.withAuditLog(engine, work));
+      return this.withEngine(async (engine) => {
+        await this.recover(engine);
+        return this.withAuditLog(engine, work);
+      });
     });
 
   /**

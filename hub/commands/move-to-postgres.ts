@@ -56,6 +56,8 @@ async function moveHub(run: CommandRun<CommandFlags<'engineUrlFile'>>): Promise<
       const { importHub } = await import('../engine/postgres/import-hub');
       return run
         .withEngine(async (engine) => {
+          // Only this directory has the audit log, and another hub may be the first to start on the database.
+          await run.recover(engine);
           const { hubId } = engine;
           const clients = engine.clients.table;
           const head = engine.head();

@@ -1,7 +1,7 @@
 /** `ctx hub verify` checks a hub's data. `ctx hub repair` removes corrupt data and reports what was lost. */
 
 import type { Command } from 'commander';
-import { HubError } from '../../core/base/errors';
+import { HubError, onHubError } from '../../core/base/errors';
 import { shellQuote } from '../../core/base/shell-quote';
 import { pluralize } from '../../core/base/units';
 import { findLocalHub, formatStartCommand } from '../../core/machine/local-hub/control-client';
@@ -124,14 +124,15 @@ function formatPlan(
 
 type RepairFlags = CommandFlags<never, 'quarantine' | 'acceptGap' | 'rebuildMeta' | 'dryRun'>;
 
-async function repair({
-  io,
-  flags,
-  dataDir,
-  printResult,
-  withLock,
-  withProgress,
-}: CommandRun<RepairFlags>): Promise<void> {
+/** A lost line may have been a hide. Repeat it now, in case the log is backed up or imported before the next start. */
+async function recoverRepaired(run: CommandRun): Promise<void> {
+  const warn = ({ message }: HubError): void =>
+    run.io.stderr(`ctx: warning: a hide or a redaction that was lost is only repeated at the next start. ${message}\n`);
+  await run.withEngine((engine) => run.recover(engine)).catch(onHubError(warn));
+}
+
+async function repair(run: CommandRun<RepairFlags>): Promise<void> {
+  const { io, flags, dataDir, printResult, withLock, withProgress } = run;
   const { quarantine = false, acceptGap = false, rebuildMeta = false, dryRun = false } = flags;
   if (!quarantine && !acceptGap && !rebuildMeta) {
     throw new HubError(
@@ -164,6 +165,7 @@ async function repair({
       meta_written: plan.changesMeta,
     };
     printResult('hub_repair', fields, formatPlan(options, plan, dryRun));
+    if (!dryRun && plan.gaps.length > 0) await recoverRepaired(run);
     io.stderr(dryRun ? 'Nothing was changed (--dry-run).\n' : `Now start the hub: ${formatStartCommand(dataDir)}\n`);
   });
 }

@@ -19,8 +19,6 @@ import { describeActiveClients } from '../data-dir/clients-file';
 import { dataFiles, prepareDataDirectory } from '../data-dir/data-directory';
 import { readDatabaseMarker } from '../data-dir/database-marker';
 import { asIoError, nodeDisk } from '../data-dir/disk';
-import { replayMarks } from '../engine/replay-marks';
-import { type WithheldEntries, readWithheldEntries } from '../store/import';
 import type { RedoItem } from '../store/replay/redo';
 import { planRestore, applyRestore, type RestorePlan } from '../store/restore';
 import { listTimestampedBackups } from './backup';
@@ -47,27 +45,18 @@ async function requireConsent(
   if (!(await promptConfirm('Restore it? [y/N] ', io.signal))) throw new HubError('usage', 'Nothing was restored.');
 }
 
-/** Reapplies any redactions and hiding that happened after the backup, so that the affected entries don't reappear. */
-async function repeatWithholding(
-  { io, dataDir, withEngine }: RestoreRun,
-  { history }: RestorePlan,
-): Promise<readonly RedoItem[]> {
-  // Collect withheld entries from the log that this restore replaced, and from any logs that were replaced by earlier,
-  // interrupted restores.
-  let withheld: WithheldEntries = new Map();
-  const replacedLogs: string[] = [];
-  for (const name of (await nodeDisk.list(dataDir))
-    .filter((fileName) => fileName.startsWith('before-restore-'))
-    .sort()) {
-    const logFile = path.join(dataDir, name, 'entries.jsonl');
-    if ((await nodeDisk.stat(logFile)) === undefined) continue;
-    replacedLogs.push(logFile);
-    withheld = await readWithheldEntries(logFile, withheld);
-  }
-  if (withheld.size === 0 && history.lines.length === 0) return [];
-  const { count, redoItems } = await withEngine((engine) => replayMarks(engine, withheld, replacedLogs, history));
-  if (count > 0) io.stderr(`Redacted or hid ${pluralize(count, 'entry', 'entries')} again.\n`);
-  return redoItems;
+const UNREADABLE_LINES: RedoItem = {
+  code: 'erased_lines',
+  message:
+    "The audit log's erased lines can't be read with this hub key, so a mirror may publish a copy of them. Copy the current hub.key into the data directory, and restore again.",
+};
+
+/** Runs the recovery now, because the next start has neither the operator's audit logs nor the backup's key. */
+async function recoverRestored(run: RestoreRun, plan: RestorePlan): Promise<readonly RedoItem[]> {
+  const recovery = await run.withEngine((engine) => run.recover(engine, { hubKeys: plan.hubKeys, restore: plan }));
+  const { markCount, redoItems, hasUnreadableRecords } = recovery;
+  if (markCount > 0) run.io.stderr(`Redacted or hid ${pluralize(markCount, 'entry', 'entries')} again.\n`);
+  return hasUnreadableRecords && !plan.hasSurvivingClients ? [UNREADABLE_LINES, ...redoItems] : redoItems;
 }
 
 /**
@@ -140,7 +129,7 @@ async function runRestore(run: RestoreRun, backupDir: string): Promise<void> {
     }
 
     const { sequence } = plan.end;
-    const redoItems = [...plan.redoItems, ...(await repeatWithholding(run, plan))];
+    const redoItems = [...plan.redoItems, ...(await recoverRestored(run, plan))];
     const text = `Restored ${pluralize(sequence, 'entry', 'entries')} to ${dataDir}. Start the hub: ${formatStartCommand(dataDir)}\n`;
     printResult(
       'hub_restored',

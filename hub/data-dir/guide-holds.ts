@@ -13,5 +13,5 @@ export const GUIDE_HOLDS: ListFile<GuideHold> = {
   itemSchema: guideHoldSchema,
   getKey: getHoldKey,
   consequence: 'no guides are published',
-  advice: 'Copy it from a backup, or delete it and hide or redact the guides again.',
+  advice: 'Delete it and restart the hub, which rebuilds it from audit.jsonl. Without that log, copy it from a backup.',
 };

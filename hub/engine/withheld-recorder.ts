@@ -1,6 +1,6 @@
 /**
- * Writes the hashes of erased lines and the holds of guides to the audit log, so that a restore still has them if the
- * data directory is lost. `hub/store/replay/withheld-records.ts` reads them.
+ * Writes the hashes of erased lines and the holds of guides to the audit log, so that a recovery still has them if the
+ * hub's other files are lost. `hub/store/replay/withheld-records.ts` reads them.
  */
 
 import { encryptText } from '../../core/machine/files/cipher';
@@ -17,7 +17,8 @@ export class WithheldRecorder {
   private readonly key: Buffer;
   /** Each group's hashes as they were last recorded, by its hashing key. */
   private readonly recordedHashes = new Map<string, string>();
-  private readonly recordedHolds = new WeakSet<GuideHold>();
+  /** The holds as they were last recorded, as JSON. */
+  private recordedHolds = new Set<string>();
 
   /** @param hubKey in PEM format */
   constructor(
@@ -37,12 +38,11 @@ export class WithheldRecorder {
     this.engine.onClients(recordChanges);
   }
 
-  /** Records the holds that are new or have changed. */
+  /** Takes all holds, and records those that are new or have changed. */
   recordHolds(holds: readonly GuideHold[]): void {
-    for (const hold of holds) {
-      if (!this.recordedHolds.has(hold)) this.write({ hold });
-      this.recordedHolds.add(hold);
-    }
+    const holdsByText = new Map(holds.map((hold) => [JSON.stringify(hold), hold]));
+    for (const [text, hold] of holdsByText) if (!this.recordedHolds.has(text)) this.write({ hold });
+    this.recordedHolds = new Set(holdsByText.keys());
   }
 
   private recordGroup(group: HashGroup): void {

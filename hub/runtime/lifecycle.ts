@@ -18,6 +18,8 @@ import { nodeDisk } from '../data-dir/disk';
 import { DiskReserve } from '../data-dir/disk-reserve';
 import { readWholeFile } from '../data-dir/durable-file';
 import { recordAccess } from '../engine/access-recorder';
+import { openFileEngine } from '../engine/file-engine';
+import type { LogEngine } from '../engine/log-engine';
 import { WithheldRecorder } from '../engine/withheld-recorder';
 import { Alerts } from '../monitoring/alerts';
 import { createStdoutAuditLog, openAuditLog } from '../monitoring/audit-log';
@@ -25,10 +27,11 @@ import type { WriteErrorHandler } from '../monitoring/logger';
 import { createSecret, openCertificate, openHubKey, writeSecret } from '../network/tls-certificate';
 import { openAdminToken, watchAdminToken } from './admin-token';
 import { createBootstrapView } from './bootstrap-server';
-import { DATABASE_LOSS_SUBJECT, describeLoss, repairDatabaseLoss } from './database-loss';
 import { explainFullDisk, watchCertificate, watchDisk } from './health-checks';
 import { chooseHost, type ExposureOptions, isOnlyHere, saveStartOptions, watchLockout } from './network-exposure';
 import { type OpenedEngine, openEngine } from './open-engine';
+import { recover } from './recovery';
+import { DATABASE_LOSS_SUBJECT, describeLoss, describeRecovery } from './recovery-report';
 import type { RunningHubDeps } from './running-hub';
 
 export type StartedHub = Awaited<ReturnType<typeof startHub>>;
@@ -143,6 +146,14 @@ async function prepareHub(options: StartOptions, addCleanup: (step: CleanupStep)
   const sharedDeps = { config, nonce, controlToken, audit, log, crash, stop };
   const signal = AbortSignal.any([options.signal, stopController.signal]);
   const warn = (message: string): void => log.warn(message);
+  const hasDatabase = config.database !== undefined;
+  const recoverData = async (engine: LogEngine) => {
+    const recovery = await recover(engine, { dataDir, hubKeys: [key.key], hasDatabase, signal, warn });
+    alerts.report(DATABASE_LOSS_SUBJECT, recovery.loss && describeLoss(recovery.loss));
+    const notice = hasDatabase ? undefined : describeRecovery(recovery);
+    if (notice !== undefined) options.onNotice(notice);
+    return recovery;
+  };
   const openedEngine = await openEngine({
     ...options,
     reserve,
@@ -152,6 +163,10 @@ async function prepareHub(options: StartOptions, addCleanup: (step: CleanupStep)
     replaceKey: async (pem) => {
       await writeSecret(hubKeyFile, pem);
       key = await openHubKey(hubKeyFile);
+    },
+    beforeConversion: async () => {
+      const engine = await openFileEngine({ folder: dataDir, warn });
+      await recoverData(engine).finally(() => engine.close());
     },
     warn,
   });
@@ -167,11 +182,11 @@ async function prepareHub(options: StartOptions, addCleanup: (step: CleanupStep)
   alerts.addSource(
     config.database === undefined ? () => explainFullDisk(listEngineAlerts(), dataDir) : listEngineAlerts,
   );
-  const loss = config.database && (await repairDatabaseLoss(openedEngine.engine, dataDir, { signal, warn }));
-  alerts.report(DATABASE_LOSS_SUBJECT, loss && describeLoss(loss));
+  const recovery = config.cluster === undefined ? await recoverData(openedEngine.engine) : undefined;
   const accessRecorder = await recordAccess(openedEngine.engine, audit, key.trust);
   const withheldRecorder = new WithheldRecorder(openedEngine.engine, audit, key.key);
   withheldRecorder.followErasedLines();
+  withheldRecorder.recordHolds(recovery?.holds ?? []);
   const recordingDeps = {
     withheldRecorder,
     audit: accessRecorder.audit,

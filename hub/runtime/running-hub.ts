@@ -76,10 +76,10 @@ import { createSaltSource } from '../withholding/project-salts';
 import { listNodeAlerts } from '../worker/node-program';
 import { adminTokenPath, createAdminToken } from './admin-token';
 import { createControlActions, type RotatedToken } from './control-actions';
-import { dismissLoss } from './database-loss';
 import { Metrics } from './metrics';
 import { watchMirrors } from './mirror-health';
 import type { OpenedEngine } from './open-engine';
+import { dismissLoss } from './recovery-report';
 
 export interface RunningHubDeps {
   readonly config: HubConfig;

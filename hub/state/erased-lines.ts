@@ -39,3 +39,14 @@ export function mergeHashGroups(list: readonly HashGroup[]): readonly HashGroup[
   }
   return merged;
 }
+
+/** Returns the hashes in `groups` that `storedGroups` lacks. */
+export function listMissingHashes(groups: readonly HashGroup[], storedGroups: readonly HashGroup[] = []): HashGroup[] {
+  const missingGroups: HashGroup[] = [];
+  for (const group of mergeHashGroups(groups)) {
+    const stored = new Set(splitHashes(storedGroups.find(({ key }) => key === group.key)?.hashes ?? ''));
+    const missing = splitHashes(group.hashes).filter((hash) => !stored.has(hash));
+    if (missing.length > 0) missingGroups.push({ ...group, hashes: missing.join('') });
+  }
+  return missingGroups;
+}

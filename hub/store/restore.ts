@@ -28,11 +28,11 @@ import { dropLostConsents } from '../upgrade/files/organization-guides';
 import { intersectKeptLines } from '../withholding/kept-lines';
 import { mergeWithheld } from '../withholding/merge-withheld';
 import { requireIntact } from './integrity/diagnose';
+import { REPLACED_FOLDER_PREFIX } from './log-copies';
 import { restoreAccess } from './replay/access';
 import { readAuditHistory } from './replay/audit-history';
-import { addLoggedHolds, replayGuideMarks } from './replay/guide-marks';
+import { replayGuideMarks } from './replay/guide-marks';
 import type { RedoItem } from './replay/redo';
-import { readLoggedWithheld } from './replay/withheld-records';
 import { mergeLists, readSavedMirrors, writeSavedMirrors } from './saved-mirrors';
 
 /** Returns the latest time for which the backup is known to include all earlier access changes. */
@@ -62,14 +62,8 @@ const REPLACED_KEY: RedoItem = {
     'The hub key was replaced after the backup, so the old one was not restored. Copy the current hub.key into the data directory, or start the hub with --new-key.',
 };
 
-const UNREADABLE_LINES: RedoItem = {
-  code: 'erased_lines',
-  message:
-    "The audit log's erased lines can't be read with this hub key, so a mirror may publish a copy of them. Copy the current hub.key into the data directory, and restore again.",
-};
-
 /** Reads the keys that the hub had at the backup and may have had since. */
-async function readHubKeys(disk: Disk, ...folders: readonly DataFiles[]): Promise<readonly string[]> {
+export async function readHubKeys(disk: Disk, ...folders: readonly DataFiles[]): Promise<readonly string[]> {
   const keys: string[] = [];
   for (const { hubKey } of folders) {
     const pem = (await readWholeFile(disk, hubKey))?.toString();
@@ -173,12 +167,10 @@ export async function planRestore(
     isSameHub ? dataDir : undefined,
   );
   const survivingMirrors = surviving.mirrors.map((mirror) => limitKeptLines(mirror, saved.mirrors));
-  const hubKeys = await readHubKeys(disk, backupFiles, targetFiles);
-  const logged = readLoggedWithheld(history.lines, { hubId: meta.hub_id, time: backupTime }, hubKeys);
-  const replayedHolds = addLoggedHolds(replayGuideMarks(saved.holds, history.lines, backupTime), logged.holds);
-  const replayedLines = [...(backupClients.erasedLines ?? []), ...logged.erasedLines];
+  // The recovery that follows only adds holds, so a guide that was unhidden after the backup is released here.
+  const replayedHolds = replayGuideMarks(saved.holds, history.lines, backupTime);
   const withheld = mergeWithheld(
-    { mirrors: saved.mirrors, holds: replayedHolds, erasedLines: replayedLines },
+    { mirrors: saved.mirrors, holds: replayedHolds, erasedLines: backupClients.erasedLines },
     { mirrors: survivingMirrors, holds: surviving.holds, erasedLines: survivingClients?.erasedLines },
   );
   const mirrors = mergeLists(MIRROR_LIST, saved.mirrors, withheld.mirrors).filter(({ project }) =>
@@ -194,7 +186,6 @@ export async function planRestore(
     redoItems.push(createMirrorRedoItem(project, settings));
   }
   if (isKeyReplaced) redoItems.push(REPLACED_KEY);
-  if (logged.isIncomplete && survivingClients === undefined) redoItems.push(UNREADABLE_LINES);
   if (!hasAdminToken) redoItems.push(NEW_ADMIN_TOKEN);
 
   return {
@@ -203,6 +194,9 @@ export async function planRestore(
     meta,
     end,
     history,
+    backupTime,
+    hubKeys: await readHubKeys(disk, backupFiles, targetFiles),
+    hasSurvivingClients: survivingClients !== undefined,
     key: isKeyReplaced ? undefined : key,
     clients: withErasedLines({ ...access.table, sharedItems: undefined }, withheld.erasedLines),
     mirrors,
@@ -245,7 +239,7 @@ async function moveOldFilesAside(disk: Disk, files: DataFiles, now: Date): Promi
     if ((await disk.stat(file)) !== undefined) existingFiles.push(file);
   }
   if (existingFiles.length === 0) return undefined;
-  const target = path.join(folder, `before-restore-${now.toISOString().replaceAll(':', '-')}`);
+  const target = path.join(folder, `${REPLACED_FOLDER_PREFIX}${now.toISOString().replaceAll(':', '-')}`);
   await disk.makeFolder(target);
   for (const file of existingFiles) await disk.rename(file, path.join(target, path.basename(file)));
   await disk.syncFolder(target);

@@ -2,7 +2,7 @@
  * Pauses all mirrors if a hub's PostgreSQL database has gone back in time. Such a database may lack redactions that
  * this node doesn't know of, so a mirror would publish their text again from Git.
  *
- * Each node saves the log position and the erased lines that it has seen. At its start, `runtime/database-loss.ts`
+ * Each node saves the log position and the erased lines that it has seen. At its start, `runtime/lost-access.ts`
  * compares the position with the database, and this class compares the lines.
  */
 
@@ -12,7 +12,7 @@ import { nodeDisk } from '../../data-dir/disk';
 import { NodeCopy } from '../../data-dir/node-copy';
 import { DATABASE_LOSS, SEEN_POSITION, type SeenPosition } from '../../data-dir/seen-database';
 import { executeCommand } from '../../engine/log-engine';
-import { type HashGroup, hashGroupSchema, splitHashes } from '../../state/erased-lines';
+import { type HashGroup, hashGroupSchema, listMissingHashes } from '../../state/erased-lines';
 import { listRecordedLosses } from '../../store/replay/lost-restrictions';
 import type { SharedState } from './shared-state';
 
@@ -84,13 +84,6 @@ export class RestoreWatch {
   }
 
   private listLostLines(): readonly HashGroup[] {
-    const { erasedLines = [] } = this.state.engine.clients.table;
-    const lostGroups: HashGroup[] = [];
-    for (const group of this.groups) {
-      const stored = new Set(splitHashes(erasedLines.find(({ key }) => key === group.key)?.hashes ?? ''));
-      const lost = splitHashes(group.hashes).filter((hash) => !stored.has(hash));
-      if (lost.length > 0) lostGroups.push({ ...group, hashes: lost.join('') });
-    }
-    return lostGroups;
+    return listMissingHashes(this.groups, this.state.engine.clients.table.erasedLines);
   }
 }

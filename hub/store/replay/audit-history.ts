@@ -1,12 +1,14 @@
 /**
- * Reads audit logs for a restore. The logs may be large, rotated, corrupt, or mixed with a container's other output.
+ * Reads audit logs for a recovery. The logs may be large, rotated, corrupt, or mixed with a container's other output.
  */
 
 import fs from 'node:fs';
+import fsp from 'node:fs/promises';
 import readline from 'node:readline';
 import { tryParseJson } from '../../../core/base/try-parse-json';
 import { rethrowFileError } from '../../../core/machine/files/file-errors';
 import { compareStrings } from '../../../core/model/context-files/fields';
+import { LF } from '../../../core/model/protocol/log-line';
 import type { AuditLine } from '../../../core/model/protocol/responses';
 import { ACCESS_EVENTS, GUIDE_MARK, RECOVERY_RECORDS } from '../../monitoring/audit-log';
 
@@ -28,6 +30,8 @@ export interface AuditHistory {
   readonly firstTime: string;
   readonly lastTime: string;
 }
+
+export const NO_HISTORY: AuditHistory = { lines: [], corruptLines: [], firstTime: '', lastTime: '' };
 
 const isRelevant = (event: string): boolean =>
   RECOVERY_RECORDS.has(event) || event === GUIDE_MARK || ACCESS_EVENTS.has(event);
@@ -57,10 +61,12 @@ class HistoryReader {
   private firstTime = '';
   private lastTime = '';
 
-  async readFile(file: string): Promise<void> {
+  /** @param start the offset of the first line. Line numbers count from there. */
+  async readFile(file: string, start = 0): Promise<void> {
     let lineNumber = 0;
     let previousTime = '';
-    for await (const rawLine of readline.createInterface({ input: fs.createReadStream(file), crlfDelay: Infinity })) {
+    const input = fs.createReadStream(file, start === 0 ? {} : { start });
+    for await (const rawLine of readline.createInterface({ input, crlfDelay: Infinity })) {
       lineNumber++;
       for (const text of rawLine.split(LINE_START)) {
         const value = tryParseJson(text);
@@ -94,5 +100,64 @@ class HistoryReader {
 export async function readAuditHistory(files: readonly string[]): Promise<AuditHistory> {
   const reader = new HistoryReader();
   for (const file of files) await reader.readFile(file).catch(rethrowFileError('read', file));
+  return reader.toHistory();
+}
+
+const BACKWARD_CHUNK_BYTES = 64 * 1024;
+
+/** Yields a file's lines with their offsets, last line first. */
+async function* readLinesBackward(file: string): AsyncGenerator<{ readonly line: Buffer; readonly offset: number }> {
+  const handle = await fsp.open(file, 'r');
+  try {
+    let rest = Buffer.alloc(0);
+    for (let end = (await handle.stat()).size; end > 0; ) {
+      // Growing with the line keeps the time linear, even for a file without newlines.
+      const start = Math.max(0, end - Math.max(BACKWARD_CHUNK_BYTES, rest.length));
+      const { buffer } = await handle.read(Buffer.alloc(end - start), 0, end - start, start);
+      rest = Buffer.concat([buffer, rest]);
+      for (let newline = rest.lastIndexOf(LF); newline !== -1; newline = rest.lastIndexOf(LF)) {
+        yield { line: rest.subarray(newline + 1), offset: start + newline + 1 };
+        rest = rest.subarray(0, newline);
+      }
+      end = start;
+    }
+    yield { line: rest, offset: 0 };
+  } finally {
+    await handle.close();
+  }
+}
+
+/**
+ * Finds where the hub's last successful start began to write. A start writes a snapshot of the client table first, then
+ * its other records, and `hub_start` last. A start that failed in between may have recorded only a part.
+ * @returns the beginning of the oldest file, if there is no such start
+ */
+async function findLastStart(files: readonly string[], hubId: string) {
+  let hasStarted = false;
+  for (const file of files.toReversed()) {
+    let snapshotOffset: number | undefined;
+    const search = async (): Promise<void> => {
+      for await (const { line, offset } of readLinesBackward(file)) {
+        hasStarted ||= line.includes('"event":"hub_start"');
+        const isSnapshot = hasStarted && line.includes('"previous":""') && line.includes(`"hub":"${hubId}"`);
+        if (isSnapshot) snapshotOffset = offset;
+        else if (snapshotOffset !== undefined) return;
+      }
+    };
+    await search().catch(rethrowFileError('read', file));
+    if (snapshotOffset !== undefined) return { index: files.indexOf(file), offset: snapshotOffset };
+  }
+  return { index: 0, offset: 0 };
+}
+
+/**
+ * Reads what a hub has written since its last start, including the full set of records of that start.
+ * @param files oldest first
+ */
+export async function readRecentHistory(files: readonly string[], hubId: string): Promise<AuditHistory> {
+  const { index, offset } = await findLastStart(files, hubId);
+  const reader = new HistoryReader();
+  for (const file of files.slice(index))
+    await reader.readFile(file, file === files[index] ? offset : 0).catch(rethrowFileError('read', file));
   return reader.toHistory();
 }

@@ -1,6 +1,5 @@
 /**
- * Repeats, during a restore, the hides, unhides and redactions of guides that operators made after the backup. They are
- * read from the audit log.
+ * Replays the audit log's hides, unhides and redactions of guides, for a restore or a recovery.
  */
 
 import { GUIDE_MARK, GUIDE_STATE } from '../../monitoring/audit-log';

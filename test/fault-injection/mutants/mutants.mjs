@@ -8,6 +8,7 @@ import { mirrorPassMutants } from './mirrors.mjs';
 import { operationsMutants } from './operations.mjs';
 import { projectMutants } from './projects.mjs';
 import { replyMutants } from './replies.mjs';
+import { recoveryMutants } from './recovery.mjs';
 import { restoreMutants } from './restores.mjs';
 import { signInMutants } from './sign-in.mjs';
 import { teamMutants } from './team.mjs';
@@ -32,6 +33,7 @@ export const mutants = [
   ...projectMutants,
   ...guessingMutants,
   ...teamMutants,
+  ...recoveryMutants,
   ...restoreMutants,
   ...replyMutants,
   {

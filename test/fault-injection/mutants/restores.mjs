@@ -236,7 +236,7 @@ const MUTANTS = [
     name: 'a restore ignores the erased lines in the audit log',
     tests: LINES,
     grep: 'copy of an entry that the backup lacks',
-    edits: [['planRestore', ', ...logged.erasedLines', '']],
+    edits: [['recover', 'await repeatErasedLines(engine, logged, recovery);', '']],
   },
   {
     name: "a hidden guide's lines aren't in the audit log",
@@ -272,7 +272,7 @@ const MUTANTS = [
     name: "a redaction that can't be repeated isn't reported",
     tests: OLDER_DATABASE,
     grep: 'exact record is damaged',
-    edits: [['repeatChanges', 'of marks.redoItems', 'of []']],
+    edits: [['repeatMarks', 'of redoItems', 'of []']],
   },
   {
     name: 'an older database goes unnoticed',
@@ -338,21 +338,21 @@ const MUTANTS = [
     name: 'a late hub undoes a change to a user for whom nothing was repeated',
     tests: OLDER_DATABASE,
     grep: 'changes were not lost',
-    edits: [['repeatChanges', 'await saveSettings(', 'if (Object.keys(settings).length > 0) await saveSettings(']],
+    edits: [['LostAccess.repeat', 'await saveSettings(', 'if (Object.keys(settings).length > 0) await saveSettings(']],
   },
   {
     name: "the simulated team's hubs don't repair an older database",
     tests: ['test/fault-injection/team/restores.test.ts'],
     grep: 'undo no later change',
     edits: [
-      ['repairDatabaseLoss', '!hasRevivedToken && (await hasPosition(engine, position, listMissedLosses()))', 'true'],
+      ['LostAccess.find', 'isIntact ?', 'true ?'],
     ],
   },
   {
     name: 'a hub that was only stopped repeats a demotion',
     tests: OLDER_DATABASE,
     grep: 'only stopped',
-    edits: [['repairDatabaseLoss', 'item === undefined', 'true']],
+    edits: [['LostAccess.find', 'item === undefined', 'true']],
   },
   {
     name: 'repair turns: hubs repair at the same time',
@@ -371,15 +371,15 @@ const MUTANTS = [
     tests: LOSSES,
     grep: 'start at once',
     edits: [
-      ['repairDatabaseLoss', 'await recordLoss(', 'const found = findRestrictions(); await recordLoss('],
-      ['repairDatabaseLoss', 'findRestrictions(), history', 'found, history'],
+      ['LostAccess.repeat', 'await recordLoss(', 'const found = this.findRestrictions(); await recordLoss('],
+      ['LostAccess.repeat', 'settings = await repeatChanges(engine, this.findRestrictions()', 'settings = await repeatChanges(engine, found'],
     ],
   },
   {
     name: "an older database's erased entries are served",
     tests: OLDER_DATABASE,
     grep: 'before they serve anyone',
-    edits: [['repeatChanges', '[], history)', '[], NO_HISTORY)']],
+    edits: [['recover', 'if (mayLackMarks)', 'if (restore !== undefined)']],
   },
   {
     name: 'several losses: only the last is recorded',
@@ -397,13 +397,13 @@ const MUTANTS = [
     name: 'several losses: the second hides what the first left undone',
     tests: LOSSES,
     grep: 'after a second loss',
-    edits: [['repairDatabaseLoss', '...(earlierLoss?.failed ?? []), ', '']],
+    edits: [['reportLoss', '...(earlierLoss?.failed ?? []), ', '']],
   },
   {
     name: 'several losses: one that 0.12.0 has seen is found again',
     tests: LOSSES,
     grep: 'has run 0.12.0',
-    edits: [['repairDatabaseLoss', 'records.at(-1)?.at ?? at', "''"]],
+    edits: [['LostAccess.find', 'lastRecord?.at ?? new Date().toISOString()', "''"]],
   },
 ];
 

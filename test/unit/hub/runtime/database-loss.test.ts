@@ -11,7 +11,7 @@ import type { LogEngine } from '../../../../hub/engine/log-engine';
 import { RestoreWatch } from '../../../../hub/mirror/sharing/restore-watch';
 import type { SharedState } from '../../../../hub/mirror/sharing/shared-state';
 import { auditPath, openAuditLog } from '../../../../hub/monitoring/audit-log';
-import { repairDatabaseLoss } from '../../../../hub/runtime/database-loss';
+import { recover } from '../../../../hub/runtime/recovery';
 import type { TurnOptions } from '../../../../hub/runtime/repair-turn';
 import type { Command } from '../../../../hub/state/commands';
 import { diskWith, type Files, NO_BYTES, openOn } from '../../../fault-injection/simulation/stopped-stores';
@@ -19,11 +19,14 @@ import { removeTempDirs, tempDir, until } from '../../../support/processes';
 import type { SimulatedDisk } from '../../../support/simulated-disk';
 
 const repair = (engine: LogEngine, dataDir: string, options?: Partial<TurnOptions>) =>
-  repairDatabaseLoss(engine, dataDir, {
+  recover(engine, {
+    dataDir,
+    hubKeys: [],
+    hasDatabase: true,
     signal: new AbortController().signal,
     warn: (message) => assert.fail(message),
     ...options,
-  });
+  }).then(({ loss }) => loss);
 
 describe('repairing an older database', () => {
   let disk: SimulatedDisk;
@@ -51,6 +54,7 @@ describe('repairing an older database', () => {
       mock.timers.tick(1000);
       const audit = openAuditLog(dataDir, () => undefined);
       await recordAccess(engine, audit, 'pin');
+      audit.note('hub_start');
       const state = { engine: { ...engine, status: () => ({ ...engine.status(), database: 'stand-in' }) }, dataDir };
       const watch = new RestoreWatch(state as SharedState, () => Promise.resolve());
       await watch.compare();
