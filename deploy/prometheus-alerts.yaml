@@ -57,6 +57,15 @@ groups:
           remedy: 'Run "ctx hub status" there, and repeat the removals that it has not.'
           runbook: docs/hosting/backup.md#if-a-database-goes-back-in-time
 
+      - alert: CtxHubAccessUnconfirmed
+        expr: ctx_hub_trouble{name="access_unconfirmed"} == 1
+        for: 0m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} was restored or copied, and lets nobody in.'
+          remedy: 'Remove anyone who has left, and run "ctx hub confirm-access" there.'
+          runbook: docs/hosting/backup.md#confirm-who-has-access
+
       - alert: CtxHubSplitCluster
         expr: ctx_hub_trouble{name="split_cluster"} == 1
         for: 0m

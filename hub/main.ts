@@ -8,6 +8,7 @@ import { createProcessIo } from '../core/machine/terminal/process-io';
 import { addBackupCommand } from './commands/backup';
 import { addClientCommands } from './commands/client';
 import type { HubCommandContext } from './commands/command-helpers';
+import { addConfirmAccessCommand } from './commands/confirm-access';
 import { addHubImportCommand, addRejectedCommand } from './commands/import';
 import { addLinkCommands } from './commands/link';
 import { addMirrorCommand } from './commands/mirror';
@@ -40,7 +41,7 @@ const GROUPS: CommandGroups = {
   Users: ['invite', 'people', 'role', 'remove', 'client', 'token', 'audit'],
   'Sign-in': ['address', 'link', 'unlink', 'identity'],
   Moderation: ['hide', 'unhide', 'redact'],
-  Data: ['backup', 'restore', 'verify', 'repair', 'import', 'move'],
+  Data: ['backup', 'restore', 'confirm-access', 'verify', 'repair', 'import', 'move'],
   Cluster: ['peer', 'stepdown', 'recover', 'rejected'],
 };
 const COMMANDS: readonly ((hub: Command, context: HubCommandContext) => void)[] = [
@@ -58,6 +59,7 @@ const COMMANDS: readonly ((hub: Command, context: HubCommandContext) => void)[] 
   addMarkCommands,
   addBackupCommand,
   addRestoreCommand,
+  addConfirmAccessCommand,
   addMoveCommand,
   addHubImportCommand,
   addPeerCommands,

@@ -19,12 +19,17 @@ import { describeActiveClients } from '../data-dir/clients-file';
 import { dataFiles, prepareDataDirectory } from '../data-dir/data-directory';
 import { readDatabaseMarker } from '../data-dir/database-marker';
 import { asIoError, nodeDisk } from '../data-dir/disk';
+import { confirmAccess, formatConfirmAdvice } from '../runtime/confirm-access';
+import { isAccessUnconfirmed, listAccess } from '../state/unconfirmed-access';
 import type { RedoItem } from '../store/replay/redo';
 import { planRestore, applyRestore, type RestorePlan } from '../store/restore';
 import { listTimestampedBackups } from './backup';
 import { addHubCommand, type HubCommandContext, type CommandFlags, type CommandRun } from './command-helpers';
+import { askAboutAccess } from './confirm-access';
 
-type RestoreRun = CommandRun<CommandFlags<never, 'force' | 'yes'> & { readonly auditFile?: readonly string[] }>;
+type RestoreRun = CommandRun<
+  CommandFlags<never, 'force' | 'yes' | 'confirmAccess'> & { readonly auditFile?: readonly string[] }
+>;
 
 const formatRedo = (redoItems: readonly RedoItem[]): string =>
   redoItems.length === 0
@@ -44,6 +49,17 @@ async function requireConsent(
   if (!io.stdinIsTty) throw new HubError('usage', 'Nothing was restored. To restore without a prompt, pass --yes.');
   if (!(await promptConfirm('Restore it? [y/N] ', io.signal))) throw new HubError('usage', 'Nothing was restored.');
 }
+
+/** `--yes` doesn't confirm access, because a script that restores doesn't know who has left. */
+async function isAccessConfirmed({ clients }: RestorePlan, { io, flags }: RestoreRun): Promise<boolean> {
+  if (!isAccessUnconfirmed(clients) || flags.confirmAccess === true) return true;
+  return flags.yes !== true && askAboutAccess(io, listAccess(clients));
+}
+
+const createConfirmRedoItem = (dataDir: string): RedoItem => ({
+  code: 'confirm_access',
+  message: `The hub can't know who was removed after the backup, so it lets nobody in yet. Start it. ${formatConfirmAdvice(dataDir)}`,
+});
 
 const UNREADABLE_LINES: RedoItem = {
   code: 'erased_lines',
@@ -112,6 +128,7 @@ async function runRestore(run: RestoreRun, backupDir: string): Promise<void> {
       planRestore(nodeDisk, path.resolve(io.cwd, backupDir), dataDir, auditFiles, new Date(), update),
     );
     await requireConsent(plan, run);
+    const isConfirmed = await isAccessConfirmed(plan, run);
 
     const previousDataDir = await applyRestore(nodeDisk, plan, new Date());
     // A cluster node has just become a single hub, so its saved options would start the wrong kind.
@@ -130,6 +147,9 @@ async function runRestore(run: RestoreRun, backupDir: string): Promise<void> {
 
     const { sequence } = plan.end;
     const redoItems = [...plan.redoItems, ...(await recoverRestored(run, plan))];
+    // Confirm last, so that an interrupted restore lets nobody in.
+    if (!isConfirmed) redoItems.push(createConfirmRedoItem(dataDir));
+    else if (isAccessUnconfirmed(plan.clients)) await run.withEngine(confirmAccess);
     const text = `Restored ${pluralize(sequence, 'entry', 'entries')} to ${dataDir}. Start the hub: ${formatStartCommand(dataDir)}\n`;
     printResult(
       'hub_restored',
@@ -152,6 +172,10 @@ data directory is lost, pass a copy of the audit log to replay these changes.
 ctx also reads rotated audit logs in the same directory. The command lists any
 changes that you need to reapply manually.
 
+Unless the data directory still has its own audit log, the hub lets nobody in
+until you confirm who has access: at the prompt, with --confirm-access, or later
+with "ctx hub confirm-access".
+
 Examples:
   $ ctx hub restore /mnt/backup/ctx-hub
   $ ctx hub restore /mnt/backup/ctx-hub --audit-file /var/log/ctx-audit.jsonl
@@ -162,5 +186,6 @@ export function addRestoreCommand(hub: Command, context: HubCommandContext): voi
     .argument('<dir>', 'Directory created by "ctx hub backup"')
     .option('--audit-file <file>', 'Audit log to replay if the data directory was lost (repeatable)', collectValues)
     .option('--force', 'Restore a cluster node as a single-node hub. Use only if the whole cluster is lost')
-    .option('--yes', "Don't ask for confirmation");
+    .option('--confirm-access', 'Confirm that everyone whom the restore lists should still have access')
+    .option('--yes', "Don't ask for confirmation. This doesn't confirm access");
 }

@@ -21,6 +21,7 @@ import { endedSessionSchema } from '../state/ended-sessions';
 import { hashGroupSchema } from '../state/erased-lines';
 import { type ClientRecord, type PersonRecord, personSchema, recordSchema } from '../state/records';
 import { sharedItemSchema } from '../state/shared-items';
+import { isAccessUnconfirmed, withUnconfirmedAccess } from '../state/unconfirmed-access';
 import type { DataFiles } from './data-directory';
 import type { Disk } from './disk';
 import { readWholeFile, ReplaceError, replaceWholeFile } from './durable-file';
@@ -262,11 +263,23 @@ export async function openClients(
   warn(`${files.clients} ${problem}; ${isEdited ? 'applying the edit' : 'using it anyway'}${details}.`);
   const { records, people } = table;
   const version = Math.max(table.version, referenceTable?.version ?? 0) + 1;
-  const newTable = withEndedSessions(
+  const editedTable = withEndedSessions(
     withErasedLines({ version, records, people }, table.erasedLines, referenceTable?.erasedLines),
     // An edit may start from an older copy, which lacks the latest sign-outs.
     referenceTable?.endedSessions ?? table.endedSessions,
   );
+  const newTable = isAccessUnconfirmed(referenceTable ?? table) ? withUnconfirmedAccess(editedTable) : editedTable;
   await writeClients(disk, files, newTable);
+  return newTable;
+}
+
+/** Makes access wait in a copied directory. Call this before `meta.json` stops showing that it is a copy. */
+export async function suspendAccess(disk: Disk, files: DataFiles, table: ClientTable): Promise<ClientTable> {
+  const newTable = withUnconfirmedAccess(table);
+  if (newTable === table) return table;
+  // A backup has no reference copy, and is recognized by that.
+  if ((await disk.stat(files.knownClients)) === undefined)
+    await replaceWholeFile(disk, files.clients, encodeClients(newTable));
+  else await writeClients(disk, files, newTable);
   return newTable;
 }

@@ -24,6 +24,7 @@ export const ALERTS = {
   database: 'Check the database and the network connection. The hub will reconnect automatically.',
   database_older:
     'Repeat any other removals, limits, hides and redactions that were lost. Then run "ctx hub status --dismiss". Any mirrors stay paused until you run: ctx hub mirror --resume',
+  access_unconfirmed: 'Remove anyone who has left, and then run: ctx hub confirm-access',
   versions: 'Upgrade all of them to the same version.',
   no_leader: 'Start or reconnect the missing nodes.',
   node_unreachable: 'Start it or check the network. If it is lost for good, run: ctx hub peer remove <node>',

@@ -17,6 +17,8 @@ import { ADMIN_REQUESTS, type AdminContext, handleAdminRequest, type HubAdminReq
 import { LOCAL_OPERATOR } from '../server/authenticator';
 import type { ControlAction } from '../server/http-routes';
 import type { AccessChange } from '../state/commands';
+import { isAccessUnconfirmed, listAccess } from '../state/unconfirmed-access';
+import { confirmAccess } from './confirm-access';
 import type { OpenedEngine } from './open-engine';
 
 const clientIdSchema = z.object({ client_id: z.string() });
@@ -101,6 +103,15 @@ export function createControlActions(deps: ControlDeps): ReadonlyMap<string, Con
       const dismissed = await deps.dismissLoss();
       if (dismissed) deps.audit.note('loss_dismissed');
       return { dismissed };
+    },
+    access_list: async () => {
+      await deps.engine.catchUp();
+      const { table } = deps.engine.clients;
+      return { waiting: isAccessUnconfirmed(table), access: listAccess(table) };
+    },
+    access_confirm: async () => {
+      if (await confirmAccess(deps.engine)) deps.audit.note('access_confirmed');
+      return {};
     },
     token_rotate: () => deps.rotateAdminToken(),
     page_code: () => deps.createSignInCode(),

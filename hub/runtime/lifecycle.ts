@@ -21,12 +21,13 @@ import { recordAccess } from '../engine/access-recorder';
 import { openFileEngine } from '../engine/file-engine';
 import type { LogEngine } from '../engine/log-engine';
 import { WithheldRecorder } from '../engine/withheld-recorder';
-import { Alerts } from '../monitoring/alerts';
+import { Alerts, formatAlert } from '../monitoring/alerts';
 import { createStdoutAuditLog, openAuditLog } from '../monitoring/audit-log';
 import type { WriteErrorHandler } from '../monitoring/logger';
 import { createSecret, openCertificate, openHubKey, writeSecret } from '../network/tls-certificate';
 import { openAdminToken, watchAdminToken } from './admin-token';
 import { createBootstrapView } from './bootstrap-server';
+import { listAccessAlerts } from './confirm-access';
 import { explainFullDisk, watchCertificate, watchDisk } from './health-checks';
 import { chooseHost, type ExposureOptions, isOnlyHere, saveStartOptions, watchLockout } from './network-exposure';
 import { type OpenedEngine, openEngine } from './open-engine';
@@ -221,6 +222,10 @@ async function openHub(options: StartOptions, addCleanup: (step: CleanupStep) =>
     const report = alerts.report.bind(alerts, 'certificate');
     addCleanup(watchCertificate(config.certificate, report, (certificate) => hub.useCertificate(certificate)));
   }
+
+  alerts.addSource(() => listAccessAlerts(openedEngine.engine, dataDir));
+  for (const cause of listAccessAlerts(openedEngine.engine, dataDir))
+    options.onNotice(`warning: ${formatAlert(cause)}`);
 
   const port = await hub.listen(host, config.port);
   const { address } = hub;

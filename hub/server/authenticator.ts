@@ -11,6 +11,7 @@ import { parseToken, splitTrust, type Token, type TokenKind } from '../../core/m
 import type { LogEngine } from '../engine/log-engine';
 import type { ClientDirectory } from '../state/client-directory';
 import { formatSessionOwner } from '../state/ended-sessions';
+import { findUnconfirmedError } from '../state/unconfirmed-access';
 
 /** A stored token, consisting of its public ID and the hex-encoded SHA-256 of its secret. */
 export interface StoredToken {
@@ -138,10 +139,14 @@ const unlessExpired = (identity: Identity | undefined): Identity | undefined =>
  * Returns an error if this node may have missed that the caller's access has ended. The admin token and the control
  * secret aren't in the log, so an operator can still find out what is wrong.
  */
-export const findTrustError = (
-  engine: Pick<LogEngine, 'getTokenTrustError'>,
-  { kind }: Identity,
-): HubError | undefined => (kind === 'admin' || kind === 'control' ? undefined : engine.getTokenTrustError());
+export function findTrustError(
+  engine: Pick<LogEngine, 'getTokenTrustError' | 'clients'>,
+  { kind, credential }: Identity,
+): HubError | undefined {
+  if (kind === 'admin' || kind === 'control') return undefined;
+  const unconfirmedError = credential === 'host' ? undefined : findUnconfirmedError(engine.clients.table);
+  return unconfirmedError ?? engine.getTokenTrustError();
+}
 
 export class Authenticator {
   constructor(

@@ -9,6 +9,7 @@ import { signInJob } from '../sign-in/job-sign-in';
 import { getSignInSettings, signInPerson, SSO_OFF_ERROR } from '../sign-in/person-sign-in';
 import type { SignInContext } from '../sign-in/sign-in-context';
 import { SignInError } from '../sign-in/sign-in-error';
+import { requireConfirmedAccess } from '../state/unconfirmed-access';
 import { allowOnly, readJsonBody, type Reply } from './http-responses';
 import type { HubContext } from './hub-context';
 import type { RequestGate } from './request-gate';
@@ -22,6 +23,7 @@ async function signIn(context: SignInRouteContext, request: IncomingMessage, sen
   const { auth, sso } = context;
   const body = await readJsonBody(request, MAX_BODY_BYTES);
   if (body === undefined) throw new HubError('too_large', 'The ID token is too large. Put fewer groups in it.');
+  requireConfirmedAccess(context.engine.clients.table);
   if (request.url === JOB_SIGN_IN_PATH)
     return signInJob(context, parseWithSchema(jobSignInRequestSchema, body, 'invalid', 'Invalid request'), sender);
   if (sso === undefined) throw SSO_OFF_ERROR;

@@ -10,6 +10,7 @@ import { LINKS_DISABLED, redeemLink } from '../sign-in/browser-link';
 import { BrowserSso, createAttempt, parseAttempt } from '../sign-in/browser-sso';
 import type { SignInContext } from '../sign-in/sign-in-context';
 import { SignInError } from '../sign-in/sign-in-error';
+import { requireConfirmedAccess } from '../state/unconfirmed-access';
 import { AttemptCookies } from './attempt-cookies';
 import { getAuditName, type SessionIdentity } from './authenticator';
 import { allowOnly, readJsonBody, type Reply } from './http-responses';
@@ -154,6 +155,7 @@ export class WebSignInRoutes {
           'forbidden',
           "Single sign-on is off for this hub's web UI. An operator can turn it on with --sso-web-redirect-uri.",
         );
+      requireConfirmedAccess(this.context.engine.clients.table);
       sendRedirect(response, await step(this.sso, sender));
     };
 
@@ -190,6 +192,7 @@ export class WebSignInRoutes {
     const { context } = this;
     try {
       if (context.sso?.isRequired === true) throw new HubError('forbidden', LINKS_DISABLED);
+      requireConfirmedAccess(context.engine.clients.table);
       const machineId = await redeemLink(context, secret, sender);
       return machineId === undefined ? undefined : this.startBrowserSession(machineId);
     } catch (error) {

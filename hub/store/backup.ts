@@ -8,6 +8,7 @@ import { HubError, getErrorMessage } from '../../core/base/errors';
 import { shellQuote } from '../../core/base/shell-quote';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { checkClients, decodeClients, encodeClients, withoutClusterFields } from '../data-dir/clients-file';
+import { COPY_INODE } from '../data-dir/copied-directory';
 import { dataFiles, type DataFiles, writeHubId } from '../data-dir/data-directory';
 import { type Disk, type DiskFile, isDiskFull } from '../data-dir/disk';
 import { closeAfter, copyRange, createFile, readWholeFile, writeFully, writeNewFile } from '../data-dir/durable-file';
@@ -125,7 +126,7 @@ export async function backUpData(
     raft: undefined,
     closed: true,
     watermark,
-    log_inode: 0,
+    log_inode: COPY_INODE,
   };
 
   const writeFiles = async (targetFiles: DataFiles): Promise<Meta> => {
@@ -205,7 +206,7 @@ export function backUpLines(options: LinesBackup): Promise<BackupReport> {
       await copyProtections(disk, folder, targetFiles.folder);
     }
     await writeSavedMirrors(disk, targetFiles.folder, await readSavedMirrors(disk, hubId, clients, folder));
-    return { format, hub_id: hubId, created_at, closed: true, log_inode: 0, watermark: end, gaps };
+    return { format, hub_id: hubId, created_at, closed: true, log_inode: COPY_INODE, watermark: end, gaps };
   };
 
   return backUp(options, writeFiles, async () => new Set(getRedactedSequences((await options.marks()).map(parseMark))));

@@ -2,7 +2,8 @@
 
 import { crc32 } from 'node:zlib';
 import { readEntryKey, splitLine } from '../../core/model/protocol/log-line';
-import { openClients, describeActiveClients } from '../data-dir/clients-file';
+import { openClients, describeActiveClients, suspendAccess } from '../data-dir/clients-file';
+import { isCopiedDirectory } from '../data-dir/copied-directory';
 import {
   type DataFiles,
   hasData,
@@ -117,8 +118,8 @@ async function loadUsableCheckpoint(
 }
 
 /**
- * Returns the warning for a copied data directory. Using a copy may restore permissions that were revoked after the
- * copy was made.
+ * Returns the warning for a log that was replaced in a directory that isn't known to be a copy. If it is one, it may
+ * restore permissions that were revoked since.
  */
 function formatCopyWarning({ entries }: DataFiles, clients: ClientTable): string {
   return (
@@ -160,10 +161,13 @@ export async function openStore(options: StoreOptions): Promise<Store> {
     if (isEdited) {
       warn(`${files.meta} was modified outside the hub. It still matches the log, so the hub is using it.`);
     }
-    const clients = await openClients(disk, files, rejectClientEdits ? 'raft' : (meta.clients ?? 0), warn);
+    let clients = await openClients(disk, files, rejectClientEdits ? 'raft' : (meta.clients ?? 0), warn);
     // In a cluster, the Raft log controls access, so a copied directory is harmless.
     const logInode = rejectClientEdits ? meta.log_inode : (await disk.stat(files.entries))?.inode;
-    if (meta.log_inode !== undefined && meta.log_inode !== logInode) warn(formatCopyWarning(files, clients));
+    if (meta.log_inode !== undefined && meta.log_inode !== logInode) {
+      if (await isCopiedDirectory(disk, files, meta)) clients = await suspendAccess(disk, files, clients);
+      else warn(formatCopyWarning(files, clients));
+    }
 
     const log = new LogFile(file, files.entries, end.length);
     const tables = { lines, ids, marks };

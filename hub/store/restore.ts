@@ -1,9 +1,10 @@
 /** Restores a hub's log from a backup, preserving access changes made after the backup. */
 
 import path from 'node:path';
-import { HubError } from '../../core/base/errors';
+import { HubError, onHubError } from '../../core/base/errors';
 import type { Protections } from '../../core/machine/local-hub/saved-start';
 import { readClients, writeClients } from '../data-dir/clients-file';
+import { isCopiedDirectory } from '../data-dir/copied-directory';
 import { type DataFiles, dataFiles, prepareDataDirectory, readHubId, writeHubId } from '../data-dir/data-directory';
 import type { Disk } from '../data-dir/disk';
 import {
@@ -14,7 +15,7 @@ import {
   removeIfExists,
   replaceWholeFile,
 } from '../data-dir/durable-file';
-import { DATA_FORMAT, type Meta, writeMeta } from '../data-dir/meta-file';
+import { DATA_FORMAT, type Meta, readMeta, writeMeta } from '../data-dir/meta-file';
 import { MIRROR_LIST, type StoredMirror } from '../data-dir/mirror-list';
 import { ORGANIZATION_LIST } from '../data-dir/organization-list';
 import { writeProtectionsFile } from '../data-dir/protections-file';
@@ -23,6 +24,7 @@ import { listAuditFiles, listRotatedFiles } from '../monitoring/audit-log';
 import { parseHubKey } from '../network/tls-certificate';
 import { type ClientTable, NO_CLIENTS, withErasedLines } from '../state/client-table';
 import { isActiveMirror } from '../state/mirrors';
+import { isAccessUnconfirmed, withUnconfirmedAccess } from '../state/unconfirmed-access';
 import { readProtections } from '../upgrade/files/logged-protections';
 import { dropLostConsents } from '../upgrade/files/organization-guides';
 import { intersectKeptLines } from '../withholding/kept-lines';
@@ -30,7 +32,7 @@ import { mergeWithheld } from '../withholding/merge-withheld';
 import { requireIntact } from './integrity/diagnose';
 import { REPLACED_FOLDER_PREFIX } from './log-copies';
 import { restoreAccess } from './replay/access';
-import { readAuditHistory } from './replay/audit-history';
+import { type AuditHistory, readAuditHistory } from './replay/audit-history';
 import { replayGuideMarks } from './replay/guide-marks';
 import type { RedoItem } from './replay/redo';
 import { mergeLists, readSavedMirrors, writeSavedMirrors } from './saved-mirrors';
@@ -97,6 +99,27 @@ async function chooseProtections(
   if (own !== undefined) return own;
   const saved = await readProtections(disk, backupDir);
   return saved && { ...saved, isCopy: true };
+}
+
+/**
+ * Whether a single hub's own directory shows every change of access since the backup. An audit log from anywhere else
+ * doesn't count, because a copy can be too old.
+ */
+async function hasIntactAuditLog(
+  disk: Disk,
+  files: DataFiles,
+  history: AuditHistory,
+  backup: { readonly hubId: string; readonly time: string },
+  survivingClients: ClientTable | undefined,
+): Promise<boolean> {
+  const metaFile = await readMeta(disk, files).catch(onHubError(() => undefined));
+  if (await isCopiedDirectory(disk, files, metaFile?.meta)) return false;
+  if (!history.lines.some(({ hub }) => hub === backup.hubId)) return false;
+  if (history.corruptLines.some(({ at }) => at >= backup.time)) return false;
+
+  // The client table has the changes that were rotated away, unless it came from a backup itself.
+  if (survivingClients !== undefined) return !isAccessUnconfirmed(survivingClients);
+  return history.firstTime <= backup.time;
 }
 
 export type RestorePlan = Awaited<ReturnType<typeof planRestore>>;
@@ -178,6 +201,12 @@ export async function planRestore(
   );
   const accessSource = history.lastTime === '' ? 'the backup' : 'the backup and the audit log';
 
+  // A node may have been cut off while the others removed a user.
+  const backup = { hubId: meta.hub_id, time: backupTime };
+  const isAccessKnown =
+    isSameHub && !isNode && (await hasIntactAuditLog(disk, targetFiles, localHistory, backup, survivingClients));
+  const clients = withErasedLines({ ...access.table, sharedItems: undefined }, withheld.erasedLines);
+
   const redoItems = [...access.redoItems];
   for (const { project, archived_at } of mirrorRecords) {
     // An archived mirror has nothing to resume, and adding it again would undo the archiving.
@@ -198,7 +227,7 @@ export async function planRestore(
     hubKeys: await readHubKeys(disk, backupFiles, targetFiles),
     hasSurvivingClients: survivingClients !== undefined,
     key: isKeyReplaced ? undefined : key,
-    clients: withErasedLines({ ...access.table, sharedItems: undefined }, withheld.erasedLines),
+    clients: isAccessKnown ? clients : withUnconfirmedAccess(clients),
     mirrors,
     holds: withheld.holds,
     organizations: mergeLists(ORGANIZATION_LIST, saved.organizations, surviving.organizations),

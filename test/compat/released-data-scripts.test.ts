@@ -72,7 +72,9 @@ for (const [release, checkCount] of [
       const text = fs
         .readFileSync(script, 'utf8')
         // The script of 0.7.0 expects `elsewhere` for another node's mirror. Every node now knows the mirror's real state.
-        .replace(`$' same mirror-elsewhere`, () => String.raw`$|\.state$' same mirror-elsewhere`);
+        .replace(`$' same mirror-elsewhere`, () => String.raw`$|\.state$' same mirror-elsewhere`)
+        // A backup that is restored into an empty directory now lets nobody in until an operator confirms the list.
+        .replaceAll('restore backup ', 'restore backup --confirm-access ');
       fs.writeFileSync(script, text);
       const { code, stdout, stderr } = await run(['bash', 'check.sh'], {
         cwd,

@@ -77,7 +77,10 @@ onEachLayout('signing out', (getLayout) => {
 
     const dataDir = path.join(tempDir('ctx-restored'), 'data');
     const auditFile = path.join((hubs.at(-1) ?? first).dataDir, 'audit.jsonl');
-    assert.equal((await hubCommand(dataDir, 'restore', backup, '--yes', '--audit-file', auditFile)).code, 0);
+    assert.equal(
+      (await hubCommand(dataDir, 'restore', backup, '--yes', '--confirm-access', '--audit-file', auditFile)).code,
+      0,
+    );
     const restored = await startWithSameSecrets(dataDir, hubs);
     await assertOnlyEnded(restored).finally(restored.stop);
 

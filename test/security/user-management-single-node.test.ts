@@ -307,11 +307,11 @@ describe('user management on one node', () => {
     for (const name of ['clients.json', 'clients.known.json']) fs.rmSync(path.join(hub.dataDir, name));
     assert.doesNotMatch(await run('restore', 'kept', '--yes'), /fay/);
     assert.doesNotMatch(log(), /SESAME/);
-    // Restoring a backup by copying its files gives removed users their access back, so the hub prints a warning.
+    // Restoring a backup by copying its files would give removed users their access back, so the hub lets nobody in.
     fs.rmSync(hub.dataDir, { recursive: true });
     copyWithModes(path.join(home, 'kept'), hub.dataDir);
     hub = await startHub({ dataDir: hub.dataDir, args: ['--port', String(hub.port)] });
-    assert.match(hub.process.stderr(), /is a copy.*with access: .*fay \(writer\)/);
+    assert.match(hub.process.stderr(), /restored or copied.*ctx hub confirm-access/);
   });
 
   describe('T16: a restore replays only changes that still apply', () => {
@@ -344,7 +344,7 @@ describe('user management on one node', () => {
       const backup = await backUp();
       const elsewhere = path.join(tempDir('ctx-elsewhere'), 'data');
       const audit = path.join(own.dataDir, 'audit.jsonl');
-      const done = await hubCommand(elsewhere, 'restore', backup, '--audit-file', audit, '--yes');
+      const done = await hubCommand(elsewhere, 'restore', backup, '--audit-file', audit, '--yes', '--confirm-access');
       assert.equal(done.code, 0, done.stderr);
       assert.equal(fs.readFileSync(path.join(elsewhere, 'entries.jsonl'), 'utf8'), log());
     });

@@ -147,7 +147,7 @@ onEachLayout('people', (layout) => {
     await operate(hub, 'redact', 'cave/leaked');
     await operate(hub, 'remove', 'kim');
     const audit = path.join(hub.dataDir, 'audit.jsonl');
-    const restored = await hubCommand(dataDir, 'restore', backup, '--audit-file', audit, '--yes');
+    const restored = await hubCommand(dataDir, 'restore', backup, '--audit-file', audit, '--yes', '--confirm-access');
     assert.equal(restored.code, 0, restored.stderr);
     assert.doesNotMatch(restored.stderr, /kim/);
     assert.deepEqual(filesWith(dataDir, 'SESAME'), []);

@@ -63,6 +63,13 @@ export function hubCommand(dataDir: string, ...args: readonly string[]): Promise
   return runCommand(['hub', ...args, '--data-dir', dataDir], { cwd: home, env: userEnv(home) });
 }
 
+/** Starts a hub in a backup or another copy of a data directory, and lets its users in. */
+export async function startInCopy(options: HubProcessOptions & { readonly dataDir: string }): Promise<HubProcess> {
+  const { code, stderr } = await hubCommand(options.dataDir, 'confirm-access');
+  if (code !== 0) throw new Error(stderr);
+  return startHub(options);
+}
+
 /** Runs a hub that is expected to refuse to start. */
 export function refusedStart(dataDir: string): Promise<Finished> {
   return endedStart(dataDir, ['--port', '0']);

@@ -27,6 +27,7 @@ export interface RestoreOptions {
   readonly replacesLog?: boolean;
   /** Whether the hubs of a database that went back stay down, except for the first, until {@link startMissing}. */
   readonly startsOnlyFirst?: boolean;
+  readonly leavesAccessUnconfirmed?: boolean;
 }
 
 let schemaCount = 0;
@@ -123,7 +124,7 @@ export class RestorableHub {
     }
 
     await this.stop();
-    const flags = ['--yes'];
+    const flags = options.leavesAccessUnconfirmed === true ? ['--yes'] : ['--yes', '--confirm-access'];
     if (options.auditFile !== undefined) flags.push('--audit-file', options.auditFile);
     if (options.replacesLog === true && this.deployment === 'Raft') flags.push('--force');
     for (const index of this.ports.keys()) {

@@ -161,7 +161,13 @@ export async function restoreBackup(
   auditFiles: readonly string[],
   dataDir = path.join(tempDir('ctx-restored'), 'data'),
 ): Promise<Restored> {
-  const flags = [...auditFiles.flatMap((file) => ['--audit-file', file]), '--force', '--yes', '--json'];
+  const flags = [
+    ...auditFiles.flatMap((file) => ['--audit-file', file]),
+    '--force',
+    '--yes',
+    '--confirm-access',
+    '--json',
+  ];
   const { code, stdout, stderr } = await hubCommand(dataDir, 'restore', backup, ...flags);
   assert.equal(code, 0, stderr);
   return { dataDir, redo: (JSON.parse(stdout) as Restored).redo };

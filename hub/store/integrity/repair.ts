@@ -5,6 +5,7 @@
 
 import { HubError, onHubError } from '../../../core/base/errors';
 import { shellQuote } from '../../../core/base/shell-quote';
+import { COPY_INODE, isCopiedDirectory } from '../../data-dir/copied-directory';
 import { type DataFiles, readHubId, writeHubId } from '../../data-dir/data-directory';
 import type { Disk, DiskFile } from '../../data-dir/disk';
 import {
@@ -127,6 +128,7 @@ export async function planRepair(options: RepairOptions) {
   return {
     hubId,
     restoresHubId: storedHubId === undefined,
+    isCopy: await isCopiedDirectory(disk, files, matchingMeta),
     corruptRegions,
     gaps,
     meta: newMeta,
@@ -159,8 +161,9 @@ export async function applyRepair(options: RepairOptions, plan: RepairPlan): Pro
   if (plan.corruptRegions.some(({ length }) => length > 0)) await removeRegions(options, plan);
   if (!plan.changesMeta) return;
   // The repair may have replaced the log file. Record the file's inode, or the hub would mistake the file for a copy on
-  // its next start.
-  await writeMeta(disk, files, { ...plan.meta, log_inode: (await disk.stat(files.entries))?.inode });
+  // its next start. A real copy must still look like one.
+  const log_inode = plan.isCopy ? COPY_INODE : (await disk.stat(files.entries))?.inode;
+  await writeMeta(disk, files, { ...plan.meta, log_inode });
 }
 
 /** Saves the corrupt regions durably to the quarantine file, then rewrites the log without them. */

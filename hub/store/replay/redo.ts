@@ -11,6 +11,7 @@ import type { ClientRecord, PersonRecord } from '../../state/records';
  */
 export interface RedoItem {
   readonly code:
+    | 'confirm_access'
     | 'no_audit_log'
     | 'audit_log_ends'
     | 'audit_log_gap'

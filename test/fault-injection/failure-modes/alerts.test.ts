@@ -334,6 +334,19 @@ const FAULTS: Readonly<Record<AlertName, { readonly impossible?: string | undefi
       },
     },
   ],
+  access_unconfirmed: [
+    {
+      make: async (meet) => {
+        const original = await startHub();
+        await meet(original);
+        const dataDir = path.join(tempDir('ctx-copy'), 'data');
+        await operate(original, 'backup', dataDir);
+        await original.stop();
+        const hub = await startHub({ dataDir, args: ['--port', String(original.port)] });
+        return { hub, mend: () => operate(hub, 'confirm-access') };
+      },
+    },
+  ],
   versions: [
     {
       impossible: noPostgres,
@@ -465,6 +478,8 @@ async function isToldEverywhere(name: AlertName, made: Made, project: CliProject
   // A removed node has no leader, so its clients move to the other nodes.
   if (name === 'membership')
     assert.match(client.stdout, new RegExp(`^Hub: +(?!${hub.address},)\\S+, (leader|follower)`, 'm'));
+  // A client that isn't let in gets the command without the hub's path.
+  else if (name === 'access_unconfirmed') assert.match(client.stdout + client.stderr, /ctx hub confirm-access/);
   else assert.ok(client.stdout.includes(trouble.next), `the next client is not told: ${client.stdout}`);
 }
 

@@ -18,6 +18,7 @@ import {
   publishEach,
   published,
   readJson,
+  startInCopy,
 } from '../../support/hub-log';
 import { registerClient, startHub } from '../../support/hub-process';
 import { copyWithModes, removeTempDirs, tempDir } from '../../support/processes';
@@ -57,7 +58,7 @@ describe('FM-29: backup', () => {
       assert.deepEqual(logText(target), all.slice(0, entries));
       assert.equal(fs.statSync(target).mode & 0o077, 0);
       assert.equal(fs.existsSync(path.join(target, 'admin.token')), false);
-      const restored = await startHub({ dataDir: target });
+      const restored = await startInCopy({ dataDir: target });
       await publishEach(restored, token, [published('restored')]);
       assert.equal((await restored.stop()).code, 0);
     }
@@ -76,7 +77,7 @@ describe('FM-29: backup', () => {
     fs.rmSync(hub.dataDir, { recursive: true });
     copyWithModes(target, hub.dataDir);
 
-    const restored = await startHub({ dataDir: hub.dataDir });
+    const restored = await startInCopy({ dataDir: hub.dataDir });
     const session = await openSession({ address: restored.address, token });
     const diverged = (error: unknown): boolean => (error as { code?: string }).code === 'diverged';
     await assert.rejects(session.syncPage({ cursor }), diverged);

@@ -38,7 +38,7 @@ describe('a corrected entry after a restore (needs Git)', () => {
     await hub.stop();
     const dataDir = isDataLost ? tempDir('ctx-restored') : hub.dataDir;
     const auditArgs = isDataLost ? ['--audit-file', path.join(hub.dataDir, 'audit.jsonl')] : [];
-    succeeded(await hubCommand(dataDir, 'restore', backup, '--yes', ...auditArgs));
+    succeeded(await hubCommand(dataDir, 'restore', backup, '--yes', '--confirm-access', ...auditArgs));
     hub = await startHub({ dataDir, args: ['--port', String(hub.port)] });
   }
 

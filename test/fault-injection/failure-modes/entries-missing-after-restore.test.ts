@@ -5,7 +5,7 @@
 
 import assert from 'node:assert/strict';
 import path from 'node:path';
-import { hubCommand, logEntries } from '../../support/hub-log';
+import { hubCommand, logEntries, startInCopy } from '../../support/hub-log';
 import { startHub, type HubProcess } from '../../support/hub-process';
 import { removeTempDirs, tempDir } from '../../support/processes';
 import { connect, mirroredIds, newProject, succeeded, type CliProject } from '../../support/projects';
@@ -33,7 +33,7 @@ describe('FM-63: entries missing after a restore', () => {
     await share(ada, 'a-3');
     succeeded(await bob.ctx(['connection', 'sync']));
     await hub.kill9();
-    hub = await startHub({ dataDir: backup, args: ['--port', String(hub.port)] });
+    hub = await startInCopy({ dataDir: backup, args: ['--port', String(hub.port)] });
 
     const { stdout } = succeeded(await bob.ctx(['connection', 'status']));
     assert.match(stdout, /^Hub at: +#2 \(\S+\)$/m);

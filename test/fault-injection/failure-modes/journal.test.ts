@@ -8,7 +8,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { openSession } from '../../../core/client/transport/hub-session';
 import { entryKey, type StoredEntry } from '../../../core/model/entry/entry';
-import { hubCommand, logEntries, logFile } from '../../support/hub-log';
+import { hubCommand, logEntries, logFile, startInCopy } from '../../support/hub-log';
 import { registerClient, startHub, type HubProcess } from '../../support/hub-process';
 import { removeTempDirs, tempDir, until, type Running } from '../../support/processes';
 import { connect, newProject, succeeded, type CliProject } from '../../support/projects';
@@ -149,7 +149,7 @@ describe('FM-37: journal', function () {
     await publish('alpha', 3);
     await complete();
     await hub.kill9();
-    hub = await startHub({ dataDir: backup, args: ['--port', String(port)] });
+    hub = await startInCopy({ dataDir: backup, args: ['--port', String(port)] });
     await listener.says(/The hub was restored/, 40_000);
     await publish('beta', 1);
     // IDs are unique only within a project.

@@ -35,10 +35,10 @@ describe('withheld lines after the data directory is lost (needs Git)', function
     await node.stop();
     node = createNode();
     if (keyFile !== undefined) {
-      await node.run('restore', backup, '--yes');
+      await node.run('restore', backup, '--yes', '--confirm-access');
       fs.copyFileSync(keyFile, path.join(node.dataDir, 'hub.key'));
     }
-    const output = await node.run('restore', backup, '--audit-file', auditFile, '--yes');
+    const output = await node.run('restore', backup, '--audit-file', auditFile, '--yes', '--confirm-access');
     await node.restart();
     await node.run('mirror', '--resume', '--yes');
     return output;
@@ -149,7 +149,7 @@ describe('withheld lines after the data directory is lost (needs Git)', function
     await node.restart();
     await redactNewRecord();
 
-    const restoreArgs = ['restore', backup, '--audit-file', getAuditFile(), '--yes'];
+    const restoreArgs = ['restore', backup, '--audit-file', getAuditFile(), '--yes', '--confirm-access'];
     assert.match(await createNode().run(...restoreArgs), /erased lines.*hub\.key/);
     assert.doesNotMatch(await restore(keyFile), /erased lines/);
     assert.match(await node.run('mirror'), /docs\/copy\.md/);

@@ -208,7 +208,15 @@ story('a mirror with guides', () => {
     await hub.stop();
     const dataDir = path.join(tempDir('ctx-hub'), 'data');
     const { stdout, stderr } = succeeded(
-      await hubCommand(dataDir, 'restore', backup, '--yes', '--audit-file', path.join(hub.dataDir, 'audit.jsonl')),
+      await hubCommand(
+        dataDir,
+        'restore',
+        backup,
+        '--yes',
+        '--confirm-access',
+        '--audit-file',
+        path.join(hub.dataDir, 'audit.jsonl'),
+      ),
     );
     // Only a running hub takes a redaction.
     assert.match(stdout + stderr, /Start the hub, repeat any such change that the audit log lacks, and run/);

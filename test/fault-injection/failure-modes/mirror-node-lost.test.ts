@@ -186,7 +186,7 @@ for (const engine of ENGINES)
       const backup = backupTarget();
       const dataDir = path.join(tempDir('ctx-restored'), 'data');
       await third.run('backup', backup, ...nodes.engineArgs);
-      succeeded(await hubCommand(dataDir, 'restore', backup, '--yes'));
+      succeeded(await hubCommand(dataDir, 'restore', backup, '--yes', '--confirm-access'));
       const hub = await startHub({ dataDir });
       try {
         const { stdout } = await hubCommand(dataDir, 'mirror');

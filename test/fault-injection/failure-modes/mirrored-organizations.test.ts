@@ -198,7 +198,7 @@ story('a GitHub organization', () => {
       assert.ok(!(hub.process.stdout() + hub.process.stderr()).includes(secret));
     }
     const dataDir = path.join(tempDir('ctx-hub'), 'data');
-    succeeded(await hubCommand(dataDir, 'restore', backup, '--yes'));
+    succeeded(await hubCommand(dataDir, 'restore', backup, '--yes', '--confirm-access'));
     acme.create('mobile', withRecord('Use Swift'));
     await world.start(dataDir);
     assert.deepEqual([(await mirror('--now')).code, isPublished('Use Swift')], [78, false]);

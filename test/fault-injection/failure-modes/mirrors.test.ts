@@ -207,7 +207,7 @@ story('a hub with mirrors', () => {
 
     const dataDir = path.join(tempDir('ctx-hub'), 'data');
     assert.match(
-      succeeded(await hubCommand(dataDir, 'restore', backup, '--yes')).stdout,
+      succeeded(await hubCommand(dataDir, 'restore', backup, '--yes', '--confirm-access')).stdout,
       /mirror of shop is paused.*--resume/,
     );
     await restart(dataDir);

@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { expectHealthy } from '../../support/hub-health';
-import { hubCommand, logEntries } from '../../support/hub-log';
+import { hubCommand, logEntries, startInCopy } from '../../support/hub-log';
 import { startHub, type HubProcess } from '../../support/hub-process';
 import { removeTempDirs, tempDir, until } from '../../support/processes';
 import { connect, DECISION_FIELDS, mirroredIds, newProject, succeeded, type CliProject } from '../../support/projects';
@@ -53,7 +53,7 @@ describe('FM-29: restored hub, client side', () => {
     await whenEverywhere();
     await hub.kill9();
     const { port } = hub;
-    hub = await startHub({ dataDir: backup, args: ['--port', String(port)] });
+    hub = await startInCopy({ dataDir: backup, args: ['--port', String(port)] });
     assert.deepEqual(ids(), ['a-1', 'b-1'], 'the hub really lost them');
     await expectHealthy(hub);
   }
@@ -80,7 +80,7 @@ describe('FM-29: restored hub, client side', () => {
     // Ada publishes without syncing, so her cursor doesn't advance past any entry published from here on.
     await share(ada, 'a-2');
     await hub.kill9();
-    hub = await startHub({ dataDir: backup, args: ['--port', String(hub.port)] });
+    hub = await startInCopy({ dataDir: backup, args: ['--port', String(hub.port)] });
     for (const id of ['b-1', 'b-2', 'b-3']) await share(bob, id);
     assert.deepEqual(ids(), ['a-1', 'b-1', 'b-2', 'b-3'], 'the sequence of a-2 is that of another entry now');
     const { stderr } = succeeded(await ada.ctx(['connection', 'sync']));

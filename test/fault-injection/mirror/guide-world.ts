@@ -195,7 +195,14 @@ export class GuideWorld {
     const model = new GuideModel(backup.model);
     for (const mark of audit.marks) model.apply(mark);
 
-    await this.run(node, 'restore', backup.dir, ...audit.files.flatMap((file) => ['--audit-file', file]), '--yes');
+    await this.run(
+      node,
+      'restore',
+      backup.dir,
+      ...audit.files.flatMap((file) => ['--audit-file', file]),
+      '--yes',
+      '--confirm-access',
+    );
     await node.restart(PROGRAM);
     try {
       await this.run(node, 'mirror', '--resume', '--yes');

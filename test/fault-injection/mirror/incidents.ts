@@ -100,7 +100,15 @@ function copyAuditLog({ hub, markers }: World): Copy {
 async function restore(world: World, backup: Copy, log: Copy | undefined): Promise<void> {
   await world.hub.stop();
   fs.rmSync(world.hub.dataDir, { recursive: true });
-  succeeded(await world.operate('restore', backup.file, '--yes', ...(log ? ['--audit-file', log.file] : [])));
+  succeeded(
+    await world.operate(
+      'restore',
+      backup.file,
+      '--yes',
+      '--confirm-access',
+      ...(log ? ['--audit-file', log.file] : []),
+    ),
+  );
   await world.restartHub();
   const storedMarkers = world.readLog().flatMap(({ revisions, isErased }) => (isErased ? [] : revisions));
   world.markers.restore((log ?? backup).knowledge, new Set(storedMarkers));

@@ -2,6 +2,7 @@
 
 const START = ['test/fault-injection/failure-modes/recovery-at-start.test.ts'];
 const RECENT = ['test/unit/hub/store/recent-history.test.ts'];
+const ACCESS = ['test/security/access-after-restore.test.ts'];
 
 const MUTANTS = [
   {
@@ -45,6 +46,60 @@ const MUTANTS = [
     tests: RECENT,
     grep: 'a start that failed',
     edits: [['findLastStart', 'hasStarted = false', 'hasStarted = true']],
+  },
+  {
+    name: 'a restore into an empty directory lets everyone in',
+    tests: ACCESS,
+    grep: 'on a single hub',
+    edits: [['planRestore', 'withUnconfirmedAccess(clients)', 'clients']],
+  },
+  {
+    name: 'a client gives up while access waits',
+    tests: ACCESS,
+    grep: 'on a single hub',
+    edits: [['findUnconfirmedError', "'no_leader'", "'unauthenticated'"]],
+  },
+  {
+    name: '--yes confirms access',
+    tests: ACCESS,
+    grep: 'on a single hub',
+    edits: [['isAccessConfirmed', 'flags.confirmAccess === true', 'flags.yes === true']],
+  },
+  {
+    name: 'a second restore ends the wait',
+    tests: ACCESS,
+    grep: 'second restore',
+    edits: [['hasIntactAuditLog', '!isAccessUnconfirmed(survivingClients)', 'true']],
+  },
+  {
+    name: 'a damaged audit log counts as intact',
+    tests: ACCESS,
+    grep: 'a damaged line',
+    edits: [['hasIntactAuditLog', 'at >= backup.time', 'false']],
+  },
+  {
+    name: 'a copied directory lets everyone in',
+    tests: ACCESS,
+    grep: 'copy of the data directory',
+    edits: [['isCopiedDirectory', 'protections?.isCopy === true', 'false']],
+  },
+  {
+    name: 'a repair hides that a directory is a backup',
+    tests: ACCESS,
+    grep: 'repaired backup',
+    edits: [['applyRepair', 'plan.isCopy ?', 'false ?']],
+  },
+  {
+    name: 'an edit of clients.json ends the wait',
+    tests: ACCESS,
+    grep: 'edited by hand',
+    edits: [['openClients', 'isAccessUnconfirmed(referenceTable ?? table)', 'false']],
+  },
+  {
+    name: 'a CI job signs in while access waits',
+    tests: ACCESS,
+    grep: 'every kind of token',
+    edits: [['signIn', 'requireConfirmedAccess(context.engine.clients.table);', '']],
   },
 ];
 

@@ -141,7 +141,7 @@ story('a team whose hub grows from a laptop into a cluster (needs root and nginx
     await type(ada, `ctx hub backup ${backup}`);
     // These entries are missing from the backup.
     await everyoneShares(ada);
-    await type(server, `ctx hub restore ${backup} --yes`);
+    await type(server, `ctx hub restore ${backup} --yes --confirm-access`);
     await type(server, 'ctx hub start --daemon --host 0.0.0.0');
     for (const machine of [bob, cy]) await type(machine, `ctx join ${NODE_IPS[0]}`);
     await type(ada, findAdvice((await type(ada, `ctx join ${NODE_IPS[0]}`)).stderr, 'ctx hub stop'));

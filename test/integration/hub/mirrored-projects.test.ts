@@ -149,7 +149,7 @@ describe('a mirrored project on the hub', () => {
     const auditFile = path.join(backup, '..', 'audit.jsonl');
     fs.copyFileSync(path.join(dataDir, 'audit.jsonl'), auditFile);
     fs.rmSync(dataDir, { recursive: true });
-    succeeded(await hubCommand(dataDir, 'restore', backup, '--audit-file', auditFile, '--yes'));
+    succeeded(await hubCommand(dataDir, 'restore', backup, '--audit-file', auditFile, '--yes', '--confirm-access'));
     hub = await startHub({ dataDir });
     assert.deepEqual(await early.publishMarks(published('counts')), [undefined]);
     assert.deepEqual(await late.publishMarks(published('draft')), ['']);

@@ -130,7 +130,7 @@ story('file → PostgreSQL → file (not run where there is none: install the pa
     assert.doesNotMatch(advice, /ctx hub start/);
     assert.ok(advice.includes(folderStep), advice);
     const folder = path.join(tempDir('ctx-restored'), 'data');
-    await done(folder, 'restore', backup, '--audit-file', audit, '--yes');
+    await done(folder, 'restore', backup, '--audit-file', audit, '--yes', '--confirm-access');
     await done(folder, 'move', ...over('restored'));
     const again = await startHub({ dataDir: folder, args: ['--engine', 'postgres', ...over('restored')] });
     const { people } = await operate<{ people: readonly { name: string; removed_at?: string }[] }>(again, 'people');

@@ -313,6 +313,7 @@ const ROWS: Readonly<Record<string, Row>> = {
     run: (place) => onHub('backup', path.join(tempDir('ctx-backup'), 'copy'))(place),
     wrong: ['copy'],
   },
+  'hub confirm-access': { kind: 'hub_access_confirmed', run: onHub('confirm-access') },
   'hub restore': {
     kind: 'hub_restored',
     run: async (place) => {

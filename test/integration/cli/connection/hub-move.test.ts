@@ -5,7 +5,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { DAY_MS } from '../../../../core/base/units';
 import { followAdvice } from '../../../support/advice';
-import { hubCommand, logEntries } from '../../../support/hub-log';
+import { hubCommand, logEntries, startInCopy } from '../../../support/hub-log';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { invited } from '../../../support/people';
 import { removeTempDirs, start, tempDir, userEnv } from '../../../support/processes';
@@ -42,7 +42,7 @@ story('a hub that moves from a laptop to a server', () => {
     const dataDir = path.join(tempDir('ctx-server'), 'data');
     succeeded(await hubCommand(laptop.dataDir, 'backup', dataDir));
     fs.copyFileSync(laptop.adminTokenFile, path.join(dataDir, 'admin.token'));
-    server = await startHub({ dataDir });
+    server = await startInCopy({ dataDir });
     // The projects share a cache, and each one's resent entries take the numbers that the other's had.
     for (const id of ['api-1', 'web-1', 'web-2', 'api-2']) await share(id.startsWith('api') ? api : web, id);
     await share(adaShop, 'shop-2');
@@ -178,7 +178,7 @@ story('a user whose sign-in has expired', () => {
     await share(shop, 'late');
     await expireSignIn();
     await hub.stop();
-    hub = await startHub({ dataDir, args: provider.hubFlags, env: clock.env });
+    hub = await startInCopy({ dataDir, args: provider.hubFlags, env: clock.env });
     const { stdout, stderr } = await signIn();
     assert.deepEqual(idsOn(hub), ['late']);
     assert.ok(stdout.includes(shop.cwd), stdout);

@@ -119,7 +119,7 @@ story('an archived project', () => {
 
   it('stays archived after a restore', async () => {
     fs.rmSync(hub.dataDir, { recursive: true });
-    assert.doesNotMatch(await operate('restore', backupDir, '--yes'), /--resume/);
+    assert.doesNotMatch(await operate('restore', backupDir, '--yes', '--confirm-access'), /--resume/);
     hub = await startHub({ dataDir: hub.dataDir, args: hubArgs });
     await reader.print('sync');
     assert.deepEqual(await search(), ['billing', 'shop, archived']);

@@ -10,7 +10,7 @@ import vm from 'node:vm';
 import { findRunningHub } from '../../../../extension/hub/local-hub';
 import { changeAccess, listedClients } from '../../../support/access';
 import { makeAuthority, makePair } from '../../../support/certificates';
-import { backupTarget, hubCommand } from '../../../support/hub-log';
+import { backupTarget, hubCommand, startInCopy } from '../../../support/hub-log';
 import { startHub, type HubProcess } from '../../../support/hub-process';
 import { removeTempDirs, tempDir, until } from '../../../support/processes';
 import { connect, projectAt } from '../../../support/projects';
@@ -142,7 +142,7 @@ story('a hub registered with the CLI', () => {
     await until('they are there', () => titles.every(found));
     await run('markAllRead');
     await started.stop();
-    hub = await startHub({ dataDir: backup, args: ['--port', String(started.port)] });
+    hub = await startInCopy({ dataDir: backup, args: ['--port', String(started.port)] });
     await until('they are gone', () => !titles.some(found) && found('Kept') !== undefined);
     await until('the project is live', () => isLive('restored'));
     await share('epsilon', 'New');

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { isProcessAlive } from '../../../../core/machine/files/platform';
-import { hubCommand, logEntries } from '../../../support/hub-log';
+import { hubCommand, logEntries, startInCopy } from '../../../support/hub-log';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { ctx, until, userEnv } from '../../../support/processes';
 import { succeeded } from '../../../support/projects';
@@ -37,7 +37,7 @@ story('a local hub that moves to a server', function () {
     await window.connected();
     const dataDir = path.join(bench.dir, 'moved-hub');
     succeeded(await hubCommand(hubDataDir(bench.home), 'backup', dataDir));
-    server = await startHub({ dataDir });
+    server = await startInCopy({ dataDir });
   });
 
   after(async () => {
