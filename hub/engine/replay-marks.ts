@@ -6,18 +6,20 @@
 
 import * as z from 'zod';
 import { onHubError } from '../../core/base/errors';
-import { ENTRY_TYPES, entryKey } from '../../core/model/entry/entry';
+import { ENTRY_TYPES, entryKey, isEntryType } from '../../core/model/entry/entry';
 import { markRequestFields } from '../../core/model/protocol/requests';
 import type { AuditLine } from '../../core/model/protocol/responses';
 import { MARK_STATE } from '../monitoring/audit-log';
 import type { WithheldEntries } from '../store/import';
-import { parseLineTail } from '../store/log-reader';
+import { parseLineTail, parseStoredEntry } from '../store/log-reader';
 import { type MarkRecord, REAPPLIED_REASON, toMarkRecord } from '../store/mark-record';
 import { type AuditHistory, getTextField } from '../store/replay/audit-history';
 import type { RedoItem } from '../store/replay/redo';
+import { eraseWithEntry } from './erase-notes';
 import { HiddenEntries } from './hidden-entries';
 import { applyHideMark, type Hide } from './hides';
 import type { LogEngine } from './log-engine';
+import { LogSummary } from './log-summary';
 import { redactAgain } from './lost-entries';
 import { markEntries, OPERATOR, withholdAgain } from './mark-entries';
 import { describeRedactedEntries, type MarkedBefore, readReplacedMarks } from './redaction-times';
@@ -149,6 +151,51 @@ async function withholdLost(
   await withholdAgain(engine, lostEntries, findTime);
 }
 
+/** Marks the lines whose text is gone, but whose mark a repair has dropped. Readers erase their copies only for a mark. */
+async function markBlankLines(
+  engine: LogEngine,
+  withheld: WithheldEntries,
+  findTime: (key: string) => string | undefined,
+): Promise<number> {
+  const eraser = { engine, summary: new LogSummary(engine), client: OPERATOR.client, content: REAPPLIED_REASON };
+  let count = 0;
+  for (const key of withheld.keys()) {
+    const line = await engine.find(parseEntryKey(key));
+    if (line === undefined || parseStoredEntry(line).content.trim() !== '') continue;
+
+    const { origin, type, id, sequence } = line;
+    if (isEntryType(type)) {
+      const countsFrom = findTime(key) ?? new Date().toISOString();
+      await redactAgain(engine, { version: { origin, type, id }, client: OPERATOR.client, countsFrom, isLost: false });
+      count++;
+    } else {
+      const note = await eraser.summary.findNote(sequence);
+      if (note !== undefined) await eraseWithEntry(eraser, [note]);
+    }
+  }
+  return count;
+}
+
+/**
+ * Finds the withheld versions whose line a repair has dropped, while their mark has stayed. A mark covers only the line
+ * that it was written for, so they need a new one before their authors resend them.
+ */
+async function findDroppedKeys(engine: LogEngine, marks: readonly MarkRecord[]): Promise<ReadonlySet<string>> {
+  const droppedKeys = new Set<string>();
+  if ((engine.gaps?.() ?? []).length === 0) return droppedKeys;
+
+  const hiddenEntries = await HiddenEntries.follow(engine);
+  for (const { kind, origin, ids } of marks) {
+    if (kind === 'erased_note') continue;
+    for (const id of ids) {
+      const isMissing = hiddenEntries.isWithheld({ origin, id }) && (await engine.find({ origin, id })) === undefined;
+      const isAwaited = kind !== 'redacted' && isMissing && hiddenEntries.listAwaitedIds(origin).includes(id);
+      if (isMissing && !isAwaited) droppedKeys.add(entryKey({ origin, id }));
+    }
+  }
+  return droppedKeys;
+}
+
 /**
  * Replays the marks.
  * @param replacedWithheldEntries the entries that were redacted or hidden in the logs that the restore replaced
@@ -169,9 +216,10 @@ export async function replayMarks(
   const thisHubsAuditMarks = auditMarks.filter(({ hub }) => hub === engine.hubId);
   const replacedMarks = await readReplacedMarks(replacedWithheldEntries.size > 0 ? replacedLogs : []);
   const knownMarks = sortMarks([...thisHubsAuditMarks, ...replacedMarks, ...backupMarks]);
-  const withheld = new Map(foldErasures(thisHubsAuditMarks));
+  const droppedKeys = await findDroppedKeys(engine, backupMarks);
+  const withheld = new Map(foldErasures([...thisHubsAuditMarks, ...backupMarks]));
   for (const [key, mark] of replacedWithheldEntries) if (mark !== 'hidden') withheld.set(key, mark);
-  for (const key of foldErasures(backupMarks).keys()) withheld.delete(key);
+  for (const key of foldErasures(backupMarks).keys()) if (!droppedKeys.has(key)) withheld.delete(key);
   const markedEntries = describeRedactedEntries(knownMarks);
 
   // Find the requests since the backup whose exact marks may be missing from the audit log.
@@ -188,10 +236,12 @@ export async function replayMarks(
       areMarksKnown ? markedEntries.get(key)?.redactedAt : undefined;
     const lostEntries = await findLost(engine, withheld);
     const keptEntries = new Map([...withheld].filter(([key]) => !lostEntries.has(key)));
-    count = lostEntries.size + (await withholdAgain(engine, keptEntries, findTime));
+    count = lostEntries.size + (await markBlankLines(engine, keptEntries, findTime));
+    count += await withholdAgain(engine, keptEntries, findTime);
     await withholdLost(engine, lostEntries, markedEntries, findTime);
   }
-  count += await replayHides(engine, foldHides(knownMarks), foldHides(backupMarks));
+  const loggedHides = new Map([...foldHides(backupMarks)].filter(([key]) => !droppedKeys.has(key)));
+  count += await replayHides(engine, foldHides(knownMarks), loggedHides);
 
   const redoItems: RedoItem[] = [];
   const hiddenEntries = await HiddenEntries.follow(engine);

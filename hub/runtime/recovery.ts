@@ -57,7 +57,10 @@ async function readHistory(engine: LogEngine, { dataDir, restore, warn }: Recove
   );
 }
 
-async function lacksMarks(engine: LogEngine, { lines }: AuditHistory): Promise<boolean> {
+/** Whether the log lacks a mark that the audit log has, or has lost any line since the last start. */
+async function lacksMarks(engine: LogEngine, { lines, firstTime }: AuditHistory): Promise<boolean> {
+  if (engine.gaps?.().some(({ recorded_at }) => recorded_at > firstTime) === true) return true;
+
   const storedIds = new Set((await engine.marks()).map(({ id }) => id));
   for (const line of lines) {
     if (line.event !== MARK_STATE || line['hub'] !== engine.hubId) continue;

@@ -4,6 +4,8 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError, onHubError } from '../../core/base/errors';
+import { sendHttpRequest } from '../../core/machine/local-hub/control-client';
+import { splitTrust } from '../../core/model/protocol/token';
 import { backupTarget, hubCommand } from '../support/hub-log';
 import { type HubProcess, startHub } from '../support/hub-process';
 import { operate } from '../support/people';
@@ -127,13 +129,10 @@ describe('which hubs wait for a confirmation', () => {
     // The first invitation was used before the backup.
     for (const token of scenario.tokens.filter(({ label }) => !label.endsWith('invitation bob')))
       assert.ok(await isWaiting(token), token.label);
-    const response = await fetch(`http://${hub.address}/mcp`, {
-      method: 'POST',
-      headers: { authorization: `Bearer ${client.text}` },
-    });
-    assert.match(await response.text(), COMMAND);
+    const { token, trust } = splitTrust(client.text);
+    assert.match((await sendHttpRequest(hub.address, '/v1/hello', { token, trust, timeoutMs: 20_000 })).body, COMMAND);
     const isWait = (error: unknown): boolean => error instanceof HubError && COMMAND.test(error.message);
-    await assert.rejects(postJob(hub, buildJobRequest('any')), isWait);
+    await assert.rejects(postJob(hub, buildJobRequest('any').request), isWait);
 
     const { access } = await operate<{ access: string[] }>(hub, 'confirm-access');
     assert.ok(access.includes('bob (writer): laptop') && access.includes('ada@desk (project shop)'), access.join());

@@ -21,9 +21,9 @@ export async function statusOf(node: Pick<ClusterNode, 'address' | 'hub'>, timeo
   }
 }
 
-/** Whether the node itself works, whatever it reports about other nodes. */
+/** Whether the node itself works, whatever it reports about other nodes, or about access after a restore. */
 const hasOnlyPeerAlerts = ({ troubles = [] }: StatusInfo): boolean =>
-  troubles.every(({ name }) => name.startsWith('node_'));
+  troubles.every(({ name }) => name.startsWith('node_') || name === 'access_unconfirmed');
 
 /** Waits until there is a leader, and returns it. */
 export function whoLeads<N extends Pick<ClusterNode, 'address' | 'hub'>>(

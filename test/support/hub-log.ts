@@ -11,7 +11,7 @@ import { nodeDisk } from '../../hub/data-dir/disk';
 import { openFileEngine } from '../../hub/engine/file-engine';
 import { faultyDisk } from '../integration/conformance/engine/faulty-disk';
 import { entry, publish } from './entries';
-import { registerClient, startHub, type HubProcess } from './hub-process';
+import { registerClient, startHub, type HubProcess, type HubProcessOptions } from './hub-process';
 import { start, tempDir, userEnv, type Finished } from './processes';
 import { runCommand } from './run-command';
 

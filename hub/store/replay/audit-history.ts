@@ -110,7 +110,7 @@ async function* readLinesBackward(file: string): AsyncGenerator<{ readonly line:
   const handle = await fsp.open(file, 'r');
   try {
     let rest = Buffer.alloc(0);
-    for (let end = (await handle.stat()).size; end > 0; ) {
+    for (let end = (await handle.stat()).size; end > 0;) {
       // Growing with the line keeps the time linear, even for a file without newlines.
       const start = Math.max(0, end - Math.max(BACKWARD_CHUNK_BYTES, rest.length));
       const { buffer } = await handle.read(Buffer.alloc(end - start), 0, end - start, start);

@@ -70,6 +70,30 @@ describe('the recovery at a start', () => {
     assert.doesNotMatch(hub.process.stderr(), /lacked/);
   });
 
+  it('tells readers again of a redaction whose mark a repair has dropped', async () => {
+    await operate(hub, 'redact', 'shop/door', '--reason', 'leaked');
+    await restart(async () => {
+      corrupt('leaked');
+      succeeded(await hubCommand(hub.dataDir, 'repair', '--quarantine'));
+    });
+    assert.match(await readServed(), /"kind":"redacted","origin":"shop","type":"\w+","ids":\["door"\]/);
+  });
+
+  for (const command of ['hide', 'redact'])
+    it(`withholds an entry that is resent after "${command}", if a repair has dropped only the entry`, async () => {
+      await operate(hub, command, 'shop/door');
+      await restart(async () => {
+        corrupt('{"id":"door"');
+        succeeded(await hubCommand(hub.dataDir, 'repair', '--quarantine'));
+      });
+      const session = await openSession({ address: hub.address, token });
+      await session.publish([published('door', 'The code is walrus.')]).finally(() => session.close());
+      assert.doesNotMatch(await readServed(), /walrus/);
+      await restart();
+      assert.doesNotMatch(await readServed(), /walrus/);
+      if (command === 'redact') assert.doesNotMatch(logText(hub.dataDir).join(), /walrus/);
+    });
+
   it('hides an entry again whose hide was quarantined by hand', async () => {
     await operate(hub, 'hide', 'shop/door', '--reason', 'leaked');
     await restart(() => {
@@ -78,6 +102,14 @@ describe('the recovery at a start', () => {
       saveLog(hub.dataDir, lines);
     });
     assert.match(hub.process.stderr(), /It has again erased or hidden 1 entry/);
+    assert.doesNotMatch(await readServed(), /walrus/);
+  });
+
+  it('hides an entry again if an older log was put back', async () => {
+    let putBack = (): void => undefined;
+    await restart(() => (putBack = keepFiles('entries.jsonl', 'meta.json')));
+    await operate(hub, 'hide', 'shop/door');
+    await restart(putBack);
     assert.doesNotMatch(await readServed(), /walrus/);
   });
 

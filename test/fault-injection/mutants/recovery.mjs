@@ -8,14 +8,26 @@ const MUTANTS = [
   {
     name: 'a start misses a hide that the log has lost',
     tests: START,
-    grep: 'quarantined by hand',
-    edits: [['lacksMarks', 'return true', 'return false']],
+    grep: 'an older log was put back',
+    edits: [['lacksMarks', '!storedIds.has(id)', 'false']],
+  },
+  {
+    name: 'a withheld entry that a repair has dropped can be resent',
+    tests: START,
+    grep: 'dropped only the entry',
+    edits: [['findDroppedKeys', 'isMissing && !isAwaited', 'false']],
   },
   {
     name: 'a repair leaves a lost hide to the next start',
     tests: START,
     grep: 'a repair has dropped',
     edits: [['repair', 'await recoverRepaired(run)', '']],
+  },
+  {
+    name: 'a blank entry gets no new mark',
+    tests: START,
+    grep: 'tells readers again',
+    edits: [['replayMarks', 'await markBlankLines(engine, keptEntries, findTime)', '0']],
   },
   {
     name: "a single hub's older client table goes unnoticed",

@@ -344,9 +344,7 @@ const MUTANTS = [
     name: "the simulated team's hubs don't repair an older database",
     tests: ['test/fault-injection/team/restores.test.ts'],
     grep: 'undo no later change',
-    edits: [
-      ['LostAccess.find', 'isIntact ?', 'true ?'],
-    ],
+    edits: [['LostAccess.find', 'isIntact ?', 'true ?']],
   },
   {
     name: 'a hub that was only stopped repeats a demotion',
@@ -372,7 +370,11 @@ const MUTANTS = [
     grep: 'start at once',
     edits: [
       ['LostAccess.repeat', 'await recordLoss(', 'const found = this.findRestrictions(); await recordLoss('],
-      ['LostAccess.repeat', 'settings = await repeatChanges(engine, this.findRestrictions()', 'settings = await repeatChanges(engine, found'],
+      [
+        'LostAccess.repeat',
+        'settings = await repeatChanges(engine, this.findRestrictions()',
+        'settings = await repeatChanges(engine, found',
+      ],
     ],
   },
   {

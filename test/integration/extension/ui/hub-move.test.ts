@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import path from 'node:path';
 import { isProcessAlive } from '../../../../core/machine/files/platform';
 import { hubCommand, logEntries, startInCopy } from '../../../support/hub-log';
-import { type HubProcess, startHub } from '../../../support/hub-process';
+import type { HubProcess } from '../../../support/hub-process';
 import { ctx, until, userEnv } from '../../../support/processes';
 import { succeeded } from '../../../support/projects';
 import { story } from '../../../support/story';
