@@ -28,7 +28,10 @@ async function confirmList(run: CommandRun, list: AccessList, confirm: () => Pro
   const { io, flags, printResult } = run;
   const { waiting, access } = list;
   const fields = { confirmed: waiting, access };
-  if (!waiting) return printResult('hub_access_confirmed', fields, "Access wasn't waiting, so nothing was changed.\n");
+  if (!waiting) {
+    printResult('hub_access_confirmed', fields, "Access wasn't waiting, so nothing was changed.\n");
+    return;
+  }
 
   const isAsked = io.stdinIsTty && flags.json !== true;
   if (isAsked && !(await askAboutAccess(io, access))) {

@@ -195,7 +195,7 @@ export class HiddenEntries {
     this.hiddenSequences.add(sequence);
   }
 
-  private applyHide(mark: MarkRecord, awaited: readonly string[]): void {
+  private applyHide(mark: MarkRecord, awaited: readonly string[], isReapplied: boolean): void {
     const { kind, origin, ids, parents } = mark;
     applyHideMark(this.hidesByKey, mark);
     if (kind === 'hidden' && parents !== undefined) {
@@ -205,8 +205,9 @@ export class HiddenEntries {
 
     for (const id of awaited) {
       const key = entryKey({ origin, id });
-      // An erased version never arrives, and one that two nodes have accepted may be there already.
-      if (kind === 'hidden' && !this.hiddenKeys.has(key)) this.awaitedEntries.set(key, { origin, id });
+      // An erased version never arrives, and one that two nodes have accepted may be there already. A recovery
+      // awaits a hidden version only if a repair has dropped its line.
+      if (kind === 'hidden' && (isReapplied || !this.hiddenKeys.has(key))) this.awaitedEntries.set(key, { origin, id });
       if (kind === 'shown') this.stopAwaiting(key);
     }
   }
@@ -240,7 +241,7 @@ export class HiddenEntries {
     const storedMark = parseStoredEntry(line);
     const { client, content, timestamp, received_at } = storedMark;
     const record = summarizeMark(mark, storedMark);
-    if (record !== undefined) this.applyHide(record, awaited);
+    if (record !== undefined) this.applyHide(record, awaited, content === REAPPLIED_REASON);
     const redactedAtMs = Date.parse(received_at);
     // A restore dates the marks that it repeats. See `redaction-times.ts`.
     const isReapplied = content === REAPPLIED_REASON;

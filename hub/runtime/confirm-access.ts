@@ -1,9 +1,9 @@
 /** Tells the operator that access waits (see `state/unconfirmed-access.ts`), and ends the wait. */
 
 import { shellCommand } from '../../core/base/shell-quote';
-import type { LogEngine } from '../engine/log-engine';
-import { updateSharedItem } from '../engine/shared-store';
+import { executeCommand, type LogEngine } from '../engine/log-engine';
 import type { AlertCause } from '../monitoring/alerts';
+import { findSharedItem } from '../state/shared-items';
 import { isAccessUnconfirmed, UNCONFIRMED_KEY } from '../state/unconfirmed-access';
 
 export const formatConfirmAdvice = (dataDir: string): string =>
@@ -16,5 +16,12 @@ export function listAccessAlerts({ clients }: LogEngine, dataDir: string): reado
 }
 
 /** @returns whether access was waiting */
-export const confirmAccess = (engine: LogEngine): Promise<boolean> =>
-  updateSharedItem(engine, UNCONFIRMED_KEY, () => undefined);
+export async function confirmAccess(engine: LogEngine): Promise<boolean> {
+  await engine.catchUp();
+  const { value, revision = 0 } = findSharedItem(engine.clients.table, UNCONFIRMED_KEY) ?? {};
+  if (value !== true) return false;
+  // Every node writes the same item, so two confirmations don't conflict.
+  const item = { key: UNCONFIRMED_KEY, revision: revision + 1, by: '' };
+  await executeCommand(engine, { kind: 'share', item, base: revision }, 'applied');
+  return true;
+}

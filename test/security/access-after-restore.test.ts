@@ -82,14 +82,14 @@ describe('which hubs wait for a confirmation', () => {
   const isWaiting = (token: Token): Promise<boolean> =>
     probeToken(hub, token).then(
       (permissions) => (permissions.length > 0 ? false : assert.fail('The token is rejected')),
-      onHubError(({ message }) => COMMAND.test(message) || assert.fail(message)),
+      onHubError(({ message }) => message.includes(COMMAND.source) || assert.fail(message)),
     );
 
   /** Starts the hub, and returns whether it keeps the client waiting. */
   async function startsWaiting(): Promise<boolean> {
     hub = await startHub({ dataDir });
     const waits = await isWaiting(client);
-    assert.equal(COMMAND.test((await hub.stop()).stderr), waits);
+    assert.equal((await hub.stop()).stderr.includes(COMMAND.source), waits);
     return waits;
   }
 
@@ -131,7 +131,7 @@ describe('which hubs wait for a confirmation', () => {
       assert.ok(await isWaiting(token), token.label);
     const { token, trust } = splitTrust(client.text);
     assert.match((await sendHttpRequest(hub.address, '/v1/hello', { token, trust, timeoutMs: 20_000 })).body, COMMAND);
-    const isWait = (error: unknown): boolean => error instanceof HubError && COMMAND.test(error.message);
+    const isWait = (error: unknown): boolean => error instanceof HubError && error.message.includes(COMMAND.source);
     await assert.rejects(postJob(hub, buildJobRequest('any').request), isWait);
 
     const { access } = await operate<{ access: string[] }>(hub, 'confirm-access');

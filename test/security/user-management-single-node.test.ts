@@ -312,6 +312,7 @@ describe('user management on one node', () => {
     copyWithModes(path.join(home, 'kept'), hub.dataDir);
     hub = await startHub({ dataDir: hub.dataDir, args: ['--port', String(hub.port)] });
     assert.match(hub.process.stderr(), /restored or copied.*ctx hub confirm-access/);
+    await operate(hub, 'confirm-access');
   });
 
   describe('T16: a restore replays only changes that still apply', () => {

@@ -107,7 +107,7 @@ describe('FM-26: mismatched files', () => {
     await refusedWith(dataDir, /different histories/);
   });
 
-  it('does not readmit revoked clients from an older clients.json, but starts from a consistent set of older files', async () => {
+  it('does not readmit revoked clients from an older clients.json, and starts from a set of older files only once that is confirmed', async () => {
     const dataDir = await filledData(1);
     const hub = await startHub({ dataDir });
     const { clientId, token } = await registerClient(hub, 'gamma');
@@ -128,6 +128,8 @@ describe('FM-26: mismatched files', () => {
     for (const name of fs.readdirSync(target)) copy(target, dataDir, name);
     const restored = await startHub({ dataDir });
     assert.match(restored.process.stderr(), /no longer revoked/);
+    assert.match(restored.process.stderr(), /ctx hub confirm-access/);
+    assert.equal((await hubCommand(dataDir, 'confirm-access')).code, 0);
     await (await openSession({ address: restored.address, token })).close();
     await restored.stop();
   });
