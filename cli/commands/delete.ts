@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { Command } from 'commander';
 import { ERROR_CODE_INFO, HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
-import { getSharedName, type ShareOutcome } from '../../core/client/operations/change';
+import { getSharedName, type ShareOutcome, WITHHELD_NOTES } from '../../core/client/operations/change';
 import type { ProjectItem } from '../../core/client/share-states/project-item';
 import type { Prompter } from '../../core/machine/terminal/prompter';
 import { createPrompter, type InputFlags } from '../../core/machine/terminal/prompts';
@@ -41,6 +41,7 @@ function warnAboutNewerVersion(item: ProjectItem, io: ProgramIo): void {
 function describeRetirement(outcome: Extract<ShareOutcome, { kind: 'shared' }>, isDraft: boolean): string {
   const name = getSharedName(outcome);
   if (isDraft) return `Withdrew the draft ${name}.`;
+  if (outcome.withheld !== undefined) return `Retired as ${name}, ${WITHHELD_NOTES[outcome.withheld]}.`;
   if (outcome.draft === undefined) return `Retired as ${name}: other projects see that it no longer applies.`;
   return `Retired as ${name}, ${formatDraftNote(outcome.draft)}.`;
 }

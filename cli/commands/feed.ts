@@ -25,6 +25,7 @@ import { ENTRY_KINDS } from '../../core/model/entry/entry-kind';
 import { keepNewestNotes } from '../../core/model/entry/notes';
 import { isChangedRule } from '../../core/model/entry/read-mark';
 import { formatTimeAgo } from '../../core/model/entry/stage-notes';
+import type { HideNotice } from '../../core/model/protocol/responses';
 import { toReleasedText, toFeedJson, toFlagJson, toRepliesJson } from '../../core/reading/view/entry-json';
 import type { EntryQuery } from '../../core/reading/view/entry-query';
 import type { ReceivedView } from '../../core/reading/view/entry-view';
@@ -32,6 +33,7 @@ import { findCommandName } from '../common/command-names';
 import { addFilterOptions, type FilterOptions, parseKindArgument, parseEntryQuery } from '../common/entry-options';
 import { describeEmptyFilter } from '../common/entry-output';
 import { formatOpenFlags } from '../common/flag-report';
+import { formatHideNotices, takeHideNotices } from '../common/hide-report';
 import { openCatalog } from '../common/open-catalog';
 import { addCommand, createNoticePrinter, formatJsonOutput, type JsonFlag } from '../common/output';
 import { syncBeforeRead } from '../common/sync-before-read';
@@ -107,6 +109,7 @@ async function printFeed(
   catalog: Catalog,
   page: UserFeed,
   latestItems: readonly ReceivedView[],
+  hidden: readonly HideNotice[],
   filter: EntryQuery,
   io: ProgramIo,
 ): Promise<void> {
@@ -121,6 +124,7 @@ async function printFeed(
   const answerNames = await catalog.listShortIds(answers.map(({ entry }) => entry));
   const answerText = formatAnswers(answers, answerNames, style);
   const replyText = formatReplies(replied, await catalog.listShortIds(replied.map(({ entry }) => entry)), style);
+  const hiddenText = [...formatHideNotices(hidden, '  '), ''].join('\n');
   const flagLines = await formatOpenFlags(flags, catalog, style);
 
   const sections = [
@@ -129,6 +133,7 @@ async function printFeed(
     mentions.length === 0 ? '' : formatRow([['Entries that mention you', 'bold']], style) + mentionText,
     replied.length === 0 ? '' : formatRow([['Replies for you', 'bold']], style) + replyText,
     answers.length === 0 ? '' : formatRow([['Answers to your flags', 'bold']], style) + answerText,
+    hidden.length === 0 ? '' : formatRow([['Your hidden entries', 'bold']], style) + hiddenText,
     flags.length === 0 ? '' : formatRow([['Flags on your entries', 'bold']], style) + `${flagLines.join('\n')}\n`,
   ];
   io.stdout(sections.filter((section) => section !== '').join('\n'));
@@ -193,6 +198,8 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
     });
 
   const { entries: items, backlogEntries, imports, answers, hasMore, flags } = page;
+  const textState = isForPerson ? 'read' : 'announced';
+  const hidden = await takeHideNotices(paths, env, { until: 'read', marksAs: isText ? textState : undefined });
   if (options.json === true) {
     io.stdout(
       formatJsonOutput('feed', {
@@ -206,13 +213,14 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
         answers: answers.map(toAnswerJson),
         replies: page.replied.map(toRepliedJson),
         more_replies: page.hasMoreReplies,
+        ...(hidden.length > 0 && { hidden }),
       }),
     );
   } else if (options.markdown !== true) {
     const latestQuery = { ...filter, limit: filter.limit ?? LATEST_ROWS };
     const showsLatest = isEmpty(page) && filter.since === undefined;
     const latestItems = showsLatest ? await loadLatestEntries(catalog, latestQuery) : [];
-    await printFeed(catalog, page, latestItems, filter, io);
+    await printFeed(catalog, page, latestItems, hidden, filter, io);
     const showsNothing = [items, backlogEntries, latestItems, listSummarizedImports(page)].every(
       ({ length }) => length === 0,
     );

@@ -23,8 +23,8 @@ export function shareOutcomeToJson(outcome: ShareOutcome): object {
   const { id } = outcome;
   const state = outcome.kind;
   if (state === 'shared') {
-    const { sequence, duplicate, number, draft } = outcome;
-    return { id, state, sequence, duplicate, number, draft };
+    const { sequence, duplicate, number, draft, withheld } = outcome;
+    return { id, state, sequence, duplicate, number, draft, withheld };
   }
   const error = state === 'pending' ? outcome.reason : outcome.error;
   return { id, state, code: error.code, reason: error.message };
@@ -152,6 +152,7 @@ export function describeOutcome(outcome: ShareOutcome | undefined): string {
   if (outcome === undefined) return '';
   if (outcome.kind === 'pending') return ' The change will be shared when the hub is reachable.';
   if (outcome.kind === 'refused') return ' The change was not shared.';
+  if (outcome.withheld !== undefined) return ` The change was shared, ${WITHHELD_NOTES[outcome.withheld]}.`;
   if (outcome.draft === undefined) return ' The change was shared.';
   return ` The change was shared, ${formatDraftNote(outcome.draft)}.`;
 }

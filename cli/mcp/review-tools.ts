@@ -3,7 +3,7 @@
 import * as z from 'zod';
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
-import type { EntryUpdate, StepResult, Verdict } from '../../core/client/operations/change';
+import { type EntryUpdate, type StepResult, type Verdict, WITHHELD_NOTES } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
 import { reviewProject } from '../../core/client/review/review';
 import { READ_ONLY } from '../../core/integrations/agent/tool-definitions';
@@ -242,10 +242,19 @@ export function describeDraft({ version, warning }: StepResult): string {
   return ` It is a draft until ${branch === '' ? 'it' : formatBranch(branch)} is merged.${warningText}`;
 }
 
+/** @returns undefined unless the hub keeps the shared version from readers */
+export function describeWithheld({ outcome }: StepResult): string | undefined {
+  if (outcome?.kind !== 'shared' || outcome.withheld === undefined) return undefined;
+  return ` It was shared, ${WITHHELD_NOTES[outcome.withheld]}.`;
+}
+
 function describeSharing(step: StepResult): string {
   const unsentText = describeUnsent(step);
   if (unsentText !== '') return unsentText;
-  return step.outcome === undefined ? '' : ` Readers will receive the change.${describeDraft(step)}`;
+  return (
+    describeWithheld(step) ??
+    (step.outcome === undefined ? '' : ` Readers will receive the change.${describeDraft(step)}`)
+  );
 }
 
 /** Updates an entry, and says what changed, where the entry is, and whether the change was shared. */

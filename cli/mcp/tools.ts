@@ -52,6 +52,7 @@ import {
   QUESTIONS_INPUT,
   describeDraft,
   describeUnsent,
+  describeWithheld,
   runReviewTool,
   REVIEW_INPUT,
   REVIEW_TOOL,
@@ -162,7 +163,8 @@ function describeSharing({ steps: [step, ...retirements] }: ChangeResult): strin
     return reason === '' ? '' : ` The new status of ${retirement.id} was not shared.${reason}`;
   });
   const describeNewEntry = (): string => {
-    if (step?.outcome?.kind === 'shared') return ` Shared with the team.${describeDraft(step)}`;
+    if (step?.outcome?.kind === 'shared')
+      return describeWithheld(step) ?? ` Shared with the team.${describeDraft(step)}`;
     if (step?.outcome?.kind !== 'pending') return step === undefined ? '' : describeUnsent(step);
     const { codeInfo, message } = step.outcome.reason;
     return codeInfo.retry ? ' The hub is unreachable, so ctx will share it later.' : ` Not shared yet: ${message}`;

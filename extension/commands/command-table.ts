@@ -212,7 +212,12 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.feed.shareRecord': withEntry(share.shareRecord),
     'ctxHub.feed.deleteEntry': withEntry(deleteEntry),
     'ctxHub.feed.takeBack': withEntry(feed.retractFromFeed),
-    'ctxHub.feed.markRead': withEntry((_, { entry }) => app.feed.markRead(entry)),
+    'ctxHub.feed.markRead': withEntry((_, row) => {
+      const project = app.projects.byId(row.source);
+      if (isUnsharedRow(row) && row.hide !== undefined && project !== undefined)
+        return app.feed.markHidesRead(project, [row.hide]);
+      return app.feed.markRead(row.entry);
+    }),
     'ctxHub.feed.shareEntry': withEntry(shareUnsharedEntry),
     'ctxHub.feed.shareConflict': withEntry(async (_, row) => {
       if (!isUnsharedRow(row) || row.entry.kind !== 'rule' || row.location === undefined)

@@ -5,9 +5,9 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
-import { getErrorMessage } from '../../core/base/errors';
+import { getErrorMessage, onHubError } from '../../core/base/errors';
 import { SerialQueue } from '../../core/base/serial-queue';
-import { loadReadMark } from '../../core/client/cache/read-marks';
+import { listHideNotices, loadReadMark, markHideNotices } from '../../core/client/cache/read-marks';
 import {
   markAnswersRead,
   markAsRead,
@@ -17,6 +17,7 @@ import {
 } from '../../core/client/catalog/user-feed';
 import { entryKey, type EntryName } from '../../core/model/entry/entry';
 import { type ArrivedEntry, EVERYTHING_READ, type ReadMark } from '../../core/model/entry/read-mark';
+import type { HideNotice } from '../../core/model/protocol/responses';
 import { coalesce } from '../common/coalesce';
 import { toMessageText } from '../common/safe-text';
 import { throttle } from '../common/throttle';
@@ -29,6 +30,7 @@ import { type FeedFilter, SHOW_ALL } from './feed-filter';
 import type { FeedModel, FeedReadState } from './feed-model';
 import { EMPTY_PAGE, type FeedPage, loadFeedPage, loadUnread } from './feed-page';
 import type { FeedView } from './feed-view';
+import { toHiddenRow } from './needs-you-items';
 import { type ReadServices, ReadTracker } from './read-tracker';
 import { UnsharedSearch, type UnsharedServices } from './unshared-search';
 
@@ -52,6 +54,8 @@ export class FeedController {
   private readonly model: FeedModel;
   private readonly feeds = new Map<Project, ProjectFeed>();
   private readonly unsharedSearch: UnsharedSearch;
+  /** The user's hidden entries that are still under "For you". */
+  private readonly hideNotices = new Map<Project, readonly HideNotice[]>();
   private readonly loadErrors = new Map<Project, string>();
   /** The projects whose page was loaded after their read mark, so that their unread entries are known. */
   private readonly projectsWithUnreadLoaded = new WeakSet<Project>();
@@ -127,6 +131,13 @@ export class FeedController {
     return wasUnread;
   }
 
+  /** Takes hidden entries off "For you". */
+  async markHidesRead(project: Project, notices = this.hideNotices.get(project) ?? []): Promise<void> {
+    if (notices.length === 0) return;
+    await markHideNotices(project.paths, process.env, notices, 'read');
+    await this.loadHideNotices(project);
+  }
+
   /** Takes an unshared entry off "For you", because the user has chosen not to share it. */
   keepUnshared(project: Project, id: string): Promise<void> {
     return this.unsharedSearch.keep(project, id);
@@ -172,6 +183,7 @@ export class FeedController {
     const answers = this.model.markAnswersRead(this.model.forYouRows.map(({ entry }) => entry));
     for (const { id } of this.projects.readers) this.model.markReadUpTo(id, lastSequences.get(id) ?? 0);
     await Promise.all([
+      ...this.projects.readers.map((project) => this.markHidesRead(project)),
       this.saveAsRead(answers, ({ paths }, read) => markAnswersRead(paths, process.env, read)),
       this.saveAsRead(lastSequences, ({ paths }, sequence) => markReadUpTo(paths, process.env, sequence)),
     ]);
@@ -233,6 +245,8 @@ export class FeedController {
       const needsReload = this.model.setReadState(project.id, state);
       if (needsReload) pageThrottle.changed();
       else this.showUnread();
+      // A terminal may have shown them.
+      if (this.hideNotices.get(project)?.length) pageThrottle.changed();
     };
     const readTracker = new ReadTracker(project, this.services, showReadState);
 
@@ -258,6 +272,7 @@ export class FeedController {
     const query = this.model.getQuery(project.id);
     const catalog = project.openCatalog();
     const page = await loadFeedPage(catalog, query).catch((error: unknown) => this.handleLoadError(project, error));
+    await this.loadHideNotices(project);
     const wasRemoved = !this.feeds.has(project);
     if (wasRemoved) return;
     this.model.setPage(project.id, page);
@@ -265,6 +280,13 @@ export class FeedController {
     const hadReadMark = query.mark.upTo !== EVERYTHING_READ.upTo;
     if (hadReadMark) this.projectsWithUnreadLoaded.add(project);
     this.showPages();
+  }
+
+  private async loadHideNotices(project: Project): Promise<void> {
+    const notices = await listHideNotices(project.paths, process.env, 'read').catch(onHubError(() => []));
+    if (!this.feeds.has(project)) return;
+    this.hideNotices.set(project, project.connection === undefined ? [] : notices);
+    this.showUnshared();
   }
 
   /** @returns the page to show instead */
@@ -280,6 +302,7 @@ export class FeedController {
     this.feeds.get(project)?.close();
     this.feeds.delete(project);
     this.loadErrors.delete(project);
+    this.hideNotices.delete(project);
     this.model.remove(project.id);
     this.unsharedSearch.request();
     this.showPages();
@@ -336,7 +359,10 @@ export class FeedController {
     const sendingIds = new Set(sendingProjects.map(({ id }) => id));
     const rows = this.unsharedSearch.rows.filter(({ state, source }) => state !== 'pending' || !sendingIds.has(source));
     this.hasPending = rows.some(({ state }) => state === 'pending');
-    this.view.showUnshared(rows);
+    const hiddenRows = [...this.hideNotices].flatMap(([project, notices]) =>
+      notices.map((notice) => toHiddenRow(project, notice, this.projects.all.length > 1)),
+    );
+    this.view.showUnshared([...hiddenRows, ...rows]);
   }
 
   private async loadReadMarks(): Promise<ReadonlyMap<SourceId, ReadMark>> {

@@ -31,7 +31,7 @@ function getKey(row: ForYouRow): string {
     case 'document':
       return `document ${row.file}`;
     case 'unshared':
-      return `unshared ${row.source} ${row.entry.id} ${row.entry.draft?.branch ?? ''}`;
+      return `unshared ${row.source} ${row.entry.id} ${row.entry.draft?.branch ?? ''}${row.hide?.at ?? ''}`;
     case 'summary':
       return `summary ${row.state}`;
   }

@@ -8,7 +8,9 @@ import { type EntryKind, getKindInfo, getEntryKind } from '../../core/model/entr
 import type { ShareState } from '../../core/model/entry/share-state';
 import { formatBranchSuffix, formatDraftState } from '../../core/model/entry/stage-notes';
 import { getDeclaredStage } from '../../core/model/entry/status';
-import { toPlainTitle, toSafeName } from '../../core/model/entry/untrusted-text';
+import { escapeLine, toPlainTitle, toSafeName } from '../../core/model/entry/untrusted-text';
+import { HIDE_EFFECT } from '../../core/model/protocol/hide-messages';
+import type { HideNotice } from '../../core/model/protocol/responses';
 import type { Project } from '../project/project';
 import type { UnsharedEntry } from '../share/unshared-entries';
 import type { SourceId } from './entry-actions';
@@ -26,6 +28,8 @@ export interface UnsharedRow extends Pick<UnsharedEntry, 'state'> {
   readonly editor: string | undefined;
   /** The project's name, if the window has several projects. */
   readonly project: string | undefined;
+  /** Set if the row says that an operator has hidden the entry. */
+  readonly hide?: HideNotice;
 }
 
 /** One row that replaces many similar ones, such as "12 entries not shared". */
@@ -72,6 +76,22 @@ export function toDraftRow(owner: Project, draft: OwnDraft, namesProject: boolea
   };
 }
 
+export function toHiddenRow(owner: Project, hide: HideNotice, namesProject: boolean): UnsharedRow {
+  const { id, type, title } = hide;
+  return {
+    kind: 'unshared',
+    source: owner.id,
+    entry: { id, type, kind: getEntryKind(hide), title, origin: owner.origin },
+    state: 'shared',
+    isRecord: false,
+    canRetire: false,
+    location: undefined,
+    editor: undefined,
+    project: namesProject ? owner.name : undefined,
+    hide,
+  };
+}
+
 /** Puts what needs a decision first, and folds many unshared or pending entries into one row. */
 export function summarizeRows(rows: readonly UnsharedRow[]): (UnsharedRow | SummaryRow)[] {
   const pending = rows.filter(({ state }) => state === 'pending');
@@ -108,7 +128,13 @@ const STATE_DISPLAY: Readonly<Partial<Record<ShareState, RowDisplay>>> = {
   },
 };
 
-function getDisplay({ entry: { draft }, state }: UnsharedRow): RowDisplay {
+function describeHide({ reason }: HideNotice): RowDisplay {
+  const label = reason === undefined ? 'hidden by an operator' : `hidden by an operator: ${escapeLine(reason)}`;
+  return { icon: 'eye-closed', label, explanation: HIDE_EFFECT.replace(/\.$/, ''), isProblem: true };
+}
+
+function getDisplay({ entry: { draft }, state, hide }: UnsharedRow): RowDisplay {
+  if (hide !== undefined) return describeHide(hide);
   if (draft === undefined) return STATE_DISPLAY[state] ?? LOCAL_DISPLAY;
   const label = formatDraftState(draft);
   return {
@@ -124,6 +150,7 @@ function getDisplay({ entry: { draft }, state }: UnsharedRow): RowDisplay {
 function getContextValue(row: UnsharedRow): string {
   const { state, isRecord, location } = row;
   const { kind, draft } = row.entry;
+  if (row.hide !== undefined) return 'hidden.toRead';
   if (draft !== undefined) return draft.withdrawn === undefined ? 'abandoned.withdrawable' : 'withdrawn';
   const inFile = `.editable${row.canRetire ? '.canRetire' : ''}${isRecord ? '.record' : ''}`;
   const entrySuffix = location === undefined ? '' : inFile;

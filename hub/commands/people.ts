@@ -317,9 +317,14 @@ async function removeUser(
   run.printResult('hub_removed', { removed: removedNames, invited: invitees, tokens, unconfirmed_nodes }, text);
   warnOfUnconfirmedNodes(run, unconfirmed_nodes);
   for (const person of flags.hide === true ? removedNames : []) {
-    const { count } = await requestMark(run, { mark: 'hidden', reason: `${person} was removed`, of: { person } });
+    const { count, notes } = await requestMark(run, {
+      mark: 'hidden',
+      reason: `${person} was removed`,
+      of: { person },
+    });
     const hiddenEntries = pluralize(count, 'entry', 'entries');
-    io.stderr(`Hid ${hiddenEntries} by ${person}. To undo: ctx hub unhide --person ${person}\n`);
+    const hiddenNotes = notes === undefined ? '' : ` and ${pluralize(notes, 'note')}`;
+    io.stderr(`Hid ${hiddenEntries}${hiddenNotes} by ${person}. To undo: ctx hub unhide --person ${person}\n`);
   }
   if (invitees.length === 0) return;
   io.stderr(
@@ -406,7 +411,7 @@ export function addPeopleCommands(hub: Command, context: HubCommandContext): voi
   addRemoteFlags(
     addHubCommand(hub, context, 'remove <name>', 'Remove a user or one of their machines', HELP.remove, removeUser),
   )
-    .option('--hide', 'Also hide all entries that the user wrote')
+    .option('--hide', 'Also hide all entries and notes that the user wrote')
     .option('--invited', 'Also remove everyone that the user invited')
     .option('--keep-tokens', 'Keep the agent and repository tokens that the user created');
 

@@ -172,7 +172,7 @@ function describeResult(
     return mark === 'redacted' ? text + GUIDE_COPIES_NOTICE : text;
   }
 
-  const isOnlyNote = count === 0 && notes !== undefined;
+  const isOnlyNote = mark === 'redacted' && count === 0 && notes !== undefined;
   if (isOnlyNote) {
     const otherNotes = describeOtherNotes(other_notes, omitted_notes);
     return `Redacted the note ${escapeLine(selection.id ?? '')}.\n${otherNotes}${NOTE_COPIES_NOTICE}`;
@@ -217,7 +217,8 @@ const createMarkAction =
 const HIDE_HELP = `
 Hides the matching entries, with all their later versions, until you unhide
 them. Clients delete their copies. It also takes a mirrored guide's path, and
---project alone hides all of a project's guides.
+--project alone hides all of a project's guides. --person also hides that user's
+replies, flags and answers. Authors see the reason, and other readers don't.
 
 Examples:
   $ ctx hub hide 12

@@ -27,6 +27,7 @@ import {
 import { findLastExit, formatLastExit, type LastExit, readLastExit } from '../../core/machine/local-hub/last-exit';
 import { describeSocketError } from '../../core/machine/outgoing-connection';
 import { toSingleLine } from '../../core/model/entry/untrusted-text';
+import { describeHiddenUpdate } from '../../core/model/protocol/hide-messages';
 import { parseHubAddress } from '../../core/model/protocol/hub-address';
 import { parseStatus, type StatusInfo } from '../../core/model/protocol/responses';
 import { CERTIFICATE_AUTHORITY, splitTrust } from '../../core/model/protocol/token';
@@ -212,6 +213,7 @@ function formatReport({
     ...(troubles?.map(({ what, next, since }) => `${what} ${next} (since ${since})`) ?? problems).map(
       (problem) => ['Problem', problem] as const,
     ),
+    ...(status.hidden_updates ?? []).map((update) => ['Hidden', describeHiddenUpdate(update)] as const),
     ...(status.notes ?? []).map((note) => ['Note', note] as const),
     ['Note', lastExit && formatLastExit(lastExit)],
   ];

@@ -10,8 +10,10 @@ import { HubError } from '../../core/base/errors';
 import { HOUR_MS } from '../../core/base/units';
 import { isNoteKind, entryKey, isEntryType, type StampedEntry } from '../../core/model/entry/entry';
 import type { VersionName } from '../../core/model/lifecycle/lifecycle';
+import { SPACE } from '../../core/model/protocol/log-line';
 import { createEarlyEditError, SHARE_AGAIN_ADVICE } from '../state/erasures';
-import { type LogLine, parseLineTail, parseMark, parseStoredEntry } from '../store/log-reader';
+import { isPublicContent } from '../store/hide-details';
+import { type LogLine, StoredLine, parseLineTail, parseMark, parseStoredEntry } from '../store/log-reader';
 import { type MarkRecord, REAPPLIED_REASON, summarizeMark } from '../store/mark-record';
 import { applyHideMark, type Hide, toLaterHide } from './hides';
 import type { LogEngine } from './log-engine';
@@ -21,6 +23,12 @@ import type { LogEngine } from './log-engine';
  * together.
  */
 const MAX_REJECTED_VERSIONS = 10_000;
+
+/** Returns a line as if its content had been erased, so that its digest stays valid. */
+function omitContent({ bytes }: LogLine): LogLine {
+  const { contentStart, contentEnd } = new StoredLine(bytes).parts;
+  return new StoredLine(Buffer.concat([bytes.subarray(0, contentStart), Buffer.of(SPACE), bytes.subarray(contentEnd)]));
+}
 
 export class HiddenEntries {
   /** The sequence number of the last mark that has been applied. */
@@ -32,8 +40,8 @@ export class HiddenEntries {
   readonly keys: ReadonlySet<string> = this.hiddenKeys;
   /** The sequence numbers of redacted entries and notes, which can never be unhidden. */
   private readonly redactedSequences = new Set<number>();
-  /** The sequence numbers of each version's notes, by entry key. */
-  private readonly noteSequences = new Map<string, number[]>();
+  /** The IDs of the lines of each version's notes, by entry key. */
+  private readonly noteIds = new Map<string, string[]>();
   /** The version that each reply is on, by the reply's sequence number, until the reply is erased. */
   private readonly repliedVersions = new Map<number, VersionName>();
   private readonly hidesByKey = new Map<string, Hide>();
@@ -42,7 +50,18 @@ export class HiddenEntries {
   /** The hidden versions that were marked before they arrived, and that have no mark with their ID yet. */
   private readonly awaitedEntries = new Map<string, VersionName>();
   private readonly arrivedEntries = new Map<string, Hide>();
-  private readonly arrivedSequences = new Map<string, number>();
+  /** The sequence number of each version that was ever withheld, by entry key. */
+  private readonly sequencesByKey = new Map<string, number>();
+  private readonly publicMarksBySequence = new Map<number, LogLine>();
+  /** The marks that have an operator's reason for a hide, as readers get them, by sequence number. */
+  readonly publicMarks: ReadonlyMap<number, LogLine> = this.publicMarksBySequence;
+  /** The digest of each project's last mark that may have changed what its authors are told. */
+  private readonly hideRevisions = new Map<string, string>();
+  /** Each note's sequence number and the key of its version, by the ID of its line. */
+  private readonly notesById = new Map<string, { readonly sequence: number; readonly key: string }>();
+  private readonly ownHiddenNoteIds = new Set<string>();
+  /** The notes that are hidden by themselves, and not only with their entry. */
+  readonly hiddenNoteIds: ReadonlySet<string> = this.ownHiddenNoteIds;
   /** The hidden versions whose mark has `parents`. After any other mark, the log may have versions that readers got. */
   private readonly coveringKeys = new Set<string>();
   private readonly coveredProjects = new Set<string>();
@@ -116,6 +135,15 @@ export class HiddenEntries {
     return this.isRedacted(entry) || this.hides.get(entryKey(entry))?.isHidden === true;
   }
 
+  findSequence(version: VersionName): number | undefined {
+    return this.sequencesByKey.get(entryKey(version));
+  }
+
+  /** @returns undefined if none of the project's entries was ever hidden */
+  getHideRevision(project: string): string | undefined {
+    return this.hideRevisions.get(project);
+  }
+
   /** Whether any of a project's entries has ever been redacted or hidden. */
   hasWithheld(project: string): boolean {
     return this.markedProjects.has(project);
@@ -147,14 +175,24 @@ export class HiddenEntries {
     return this.recentRedactions;
   }
 
-  private addNote(key: string, sequence: number): void {
-    const sequences = this.noteSequences.get(key) ?? [];
-    sequences.push(sequence);
-    this.noteSequences.set(key, sequences);
-    // A note on a withheld entry is withheld too. Such notes exist because older hubs accepted them, and because a flag
-    // can be in flight while its entry is being hidden.
-    if (this.hiddenKeys.has(key)) this.hiddenSequences.add(sequence);
-    if (this.redactedAt.has(key)) this.redactedSequences.add(sequence);
+  private addNote(key: string, { id, sequence }: LogLine): void {
+    const ids = this.noteIds.get(key) ?? [];
+    ids.push(id);
+    this.noteIds.set(key, ids);
+    this.notesById.set(id, { sequence, key });
+    this.updateNote(id);
+  }
+
+  /**
+   * A note on a withheld entry is withheld too. It may be newer than the entry's mark, because older hubs accepted such
+   * notes, and because a flag can be in flight while its entry is being hidden.
+   */
+  private updateNote(id: string): void {
+    const note = this.notesById.get(id);
+    if (note === undefined) return;
+    const { sequence, key } = note;
+    if (this.hiddenKeys.has(key) || this.hiddenNoteIds.has(id)) this.hiddenSequences.add(sequence);
+    else if (!this.redactedSequences.has(sequence)) this.hiddenSequences.delete(sequence);
   }
 
   private applyMarks(lines: readonly LogLine[]): void {
@@ -190,13 +228,22 @@ export class HiddenEntries {
     const hide = this.awaitedEntries.has(key) ? this.hides.get(key) : undefined;
     if (hide === undefined || !isEntryType(type)) return;
     this.arrivedEntries.set(key, { ...hide, type, supersedes: parseLineTail(line).supersedes });
-    this.arrivedSequences.set(key, sequence);
+    this.sequencesByKey.set(key, sequence);
     this.hiddenKeys.add(key);
     this.hiddenSequences.add(sequence);
   }
 
-  private applyHide(mark: MarkRecord, awaited: readonly string[], isReapplied: boolean): void {
+  private applyHide(mark: MarkRecord, awaited: readonly string[]): void {
     const { kind, origin, ids, parents } = mark;
+    if (kind === 'hidden_note' || kind === 'shown_note') {
+      for (const id of ids) {
+        if (kind === 'hidden_note') this.ownHiddenNoteIds.add(id);
+        else this.ownHiddenNoteIds.delete(id);
+        this.updateNote(id);
+      }
+      return;
+    }
+
     applyHideMark(this.hidesByKey, mark);
     if (kind === 'hidden' && parents !== undefined) {
       this.coveredProjects.add(origin);
@@ -205,23 +252,23 @@ export class HiddenEntries {
 
     for (const id of awaited) {
       const key = entryKey({ origin, id });
-      // An erased version never arrives, and one that two nodes have accepted may be there already. A recovery
+      // A version that two nodes have accepted may be there already. A recovery, whose mark keeps the hide's time,
       // awaits a hidden version only if a repair has dropped its line.
-      if (kind === 'hidden' && (isReapplied || !this.hiddenKeys.has(key))) this.awaitedEntries.set(key, { origin, id });
+      const isMissing = !this.hiddenKeys.has(key) || this.hides.get(key)?.at === mark.counts_from;
+      if (kind === 'hidden' && isMissing && !this.redactedAt.has(key)) this.awaitedEntries.set(key, { origin, id });
       if (kind === 'shown') this.stopAwaiting(key);
     }
   }
 
   /** Also releases a version that arrived just before it was unhidden. Its mark then lacks its sequence number. */
   private stopAwaiting(key: string): void {
-    const sequence = this.arrivedSequences.get(key);
+    const sequence = this.arrivedEntries.has(key) ? this.sequencesByKey.get(key) : undefined;
     if (sequence !== undefined && this.hides.get(key)?.isHidden === false && !this.redactedAt.has(key)) {
       this.hiddenKeys.delete(key);
       this.hiddenSequences.delete(sequence);
     }
     this.awaitedEntries.delete(key);
     this.arrivedEntries.delete(key);
-    this.arrivedSequences.delete(key);
   }
 
   private applyMark(line: LogLine): void {
@@ -233,7 +280,7 @@ export class HiddenEntries {
 
     const keys = ids.map((id) => entryKey({ origin, id }));
     if (isNoteKind(kind)) {
-      for (const key of keys) this.addNote(key, line.sequence);
+      for (const key of keys) this.addNote(key, line);
       return;
     }
 
@@ -241,7 +288,13 @@ export class HiddenEntries {
     const storedMark = parseStoredEntry(line);
     const { client, content, timestamp, received_at } = storedMark;
     const record = summarizeMark(mark, storedMark);
-    if (record !== undefined) this.applyHide(record, awaited, content === REAPPLIED_REASON);
+    if (record !== undefined) this.applyHide(record, awaited);
+    if (kind !== 'redacted' && !isPublicContent(content))
+      this.publicMarksBySequence.set(line.sequence, omitContent(line));
+    // A redaction ends a notice too.
+    const isAboutEntries = ids.length + awaited.length > 0;
+    if (isAboutEntries && (kind === 'hidden' || this.hideRevisions.has(origin)))
+      this.hideRevisions.set(origin, line.digest);
     const redactedAtMs = Date.parse(received_at);
     // A restore dates the marks that it repeats. See `redaction-times.ts`.
     const isReapplied = content === REAPPLIED_REASON;
@@ -259,15 +312,17 @@ export class HiddenEntries {
     // Withhold or show the entries, and then their lines and those of their notes. A redaction is never undone.
     const withholds = kind === 'hidden' || kind === 'redacted';
     if (withholds && notes === undefined) this.markedProjects.set(origin, redactedAtMs);
-    for (const key of keys) {
+    for (const [index, key] of keys.entries()) {
       this.stopAwaiting(key);
+      this.sequencesByKey.set(key, sequences[index] ?? 0);
       if (withholds) this.hiddenKeys.add(key);
       if (kind === 'shown' && !this.redactedAt.has(key)) this.hiddenKeys.delete(key);
     }
-    for (const sequence of [...sequences, ...keys.flatMap((key) => this.noteSequences.get(key) ?? [])]) {
+    for (const sequence of sequences) {
       if (kind === 'redacted') this.redactedSequences.add(sequence);
       if (withholds) this.hiddenSequences.add(sequence);
       if (kind === 'shown' && !this.redactedSequences.has(sequence)) this.hiddenSequences.delete(sequence);
     }
+    for (const id of keys.flatMap((key) => this.noteIds.get(key) ?? [])) this.updateNote(id);
   }
 }

@@ -29,7 +29,7 @@ async function readState({ engine, hiddenEntries }: HideContext, origin: string,
   const isHidden = hide?.isHidden === true;
   const isErased = hiddenEntries.isRedacted(line);
   const at = hide?.at ?? received_at;
-  return { origin, type: line.type, id, supersedes, isHidden, at, isAwaited: isErased, isErased };
+  return { origin, type: line.type, id, supersedes, isHidden, at, details: {}, isAwaited: isErased, isErased };
 }
 
 /** Links the versions that only marks know of to their neighbors, by entry key. */

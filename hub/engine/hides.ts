@@ -9,6 +9,7 @@ import { randomUUID } from 'node:crypto';
 import { groupBy } from '../../core/base/group-by';
 import { MAX_MARK_IDS } from '../../core/base/limits';
 import { entryKey, type EntryName } from '../../core/model/entry/entry';
+import { encodeHideDetails, type HideDetails, hideDetailsSchema } from '../store/hide-details';
 import type { MarkRecord } from '../store/mark-record';
 import { executeCommand, type LogEngine } from './log-engine';
 
@@ -19,6 +20,7 @@ export interface Hide extends EntryName {
   readonly isHidden: boolean;
   /** When it was last hidden. One command's versions have the same time, and each later version a later one. */
   readonly at: string;
+  readonly details: HideDetails;
 }
 
 /** Returns the time of a hide that follows others. It is later than theirs, even if the nodes' clocks differ. */
@@ -30,17 +32,14 @@ export function toLaterTime(now: string, earlier: readonly Pick<Hide, 'at'>[]): 
 /** Returns the hide of a version that follows a hidden one. */
 export function toLaterHide(version: EntryName & { readonly supersedes?: string }, hide: Hide, now: string): Hide {
   const { origin, type, id, supersedes } = version;
-  return { origin, type, id, supersedes, isHidden: true, at: toLaterTime(now, [hide]) };
+  return { origin, type, id, supersedes, isHidden: true, at: toLaterTime(now, [hide]), details: { cause: 'later' } };
 }
 
-type HideMark = Pick<MarkRecord, 'origin' | 'type' | 'ids' | 'parents' | 'received_at' | 'counts_from'> & {
-  readonly kind: string;
-};
-
-/** Applies a mark to the hides, which are by entry key. Only a hide of a readable version changes its time. */
-export function applyHideMark(hides: Map<string, Hide>, mark: HideMark): void {
+/** Applies a mark to the hides, which are by entry key. Only a hide of a readable version changes its time and its reason. */
+export function applyHideMark(hides: Map<string, Hide>, mark: MarkRecord): void {
   if (mark.kind !== 'hidden' && mark.kind !== 'shown') return;
   const isHidden = mark.kind === 'hidden';
+  const state = { at: mark.counts_from ?? mark.received_at, details: hideDetailsSchema.parse(mark) };
   for (const [index, id] of mark.ids.entries()) {
     const key = entryKey({ origin: mark.origin, id });
     const known = hides.get(key);
@@ -49,8 +48,8 @@ export function applyHideMark(hides: Map<string, Hide>, mark: HideMark): void {
     const parent = mark.parents?.[index] ?? '';
     const supersedes = parent === '' ? known?.supersedes : parent;
     const keepsTime = known !== undefined && (known.isHidden || !isHidden);
-    const at = keepsTime ? known.at : (mark.counts_from ?? mark.received_at);
-    hides.set(key, { origin: mark.origin, type, id, supersedes, isHidden, at });
+    const { at, details } = keepsTime ? known : state;
+    hides.set(key, { origin: mark.origin, type, id, supersedes, isHidden, at, details });
   }
 }
 
@@ -59,10 +58,8 @@ export interface HideTarget extends Hide {
   readonly isAwaited: boolean;
 }
 
-export interface HideStamp {
+interface HideStamp {
   readonly client: string;
-  /** The reason. */
-  readonly content: string;
   /** Only for a single version. A mark whose ID is taken isn't stored again. */
   readonly id?: string;
 }
@@ -74,7 +71,9 @@ export async function appendHideMarks(
   stamp: HideStamp,
 ): Promise<void> {
   const toGroup = (target: HideTarget): string =>
-    [target.origin, target.type, target.isHidden, target.at, target.isAwaited].join(' ');
+    [target.origin, target.type, target.isHidden, target.at, target.isAwaited, JSON.stringify(target.details)].join(
+      ' ',
+    );
 
   for (const group of groupBy(targets, toGroup).values()) {
     for (let start = 0; start < group.length; start += MAX_MARK_IDS) {
@@ -86,8 +85,10 @@ export async function appendHideMarks(
       const ids = versions.map(({ id }) => id);
       const names = first.isAwaited ? { ids: [], awaited: ids } : { ids };
       const parents = versions.map(({ supersedes = '' }) => supersedes);
-      const mark = { kind: first.isHidden ? 'hidden' : 'shown', origin, type, ...names, parents } as const;
-      const line = { id: randomUUID(), ...stamp, origin, timestamp: first.at, mark };
+      const kind = first.isHidden ? 'hidden' : 'shown';
+      const content = encodeHideDetails(kind, first.details);
+      const mark = { kind, origin, type, ...names, parents } as const;
+      const line = { id: randomUUID(), ...stamp, origin, timestamp: first.at, content, mark };
       await executeCommand(engine, { kind: 'mark', mark: line }, 'marked');
     }
   }

@@ -10,8 +10,7 @@ import type { LogEngine } from './log-engine';
 
 type NewVersion = Pick<StampedEntry, 'origin' | 'type' | 'id' | 'supersedes'>;
 
-/** No person writes these marks, so they have no reason. */
-export const AUTOMATIC_HIDE = { client: 'operator', content: 'hidden' };
+export const AUTOMATIC_HIDE = { client: 'operator' };
 
 /**
  * Finds the hide that covers a version that the log lacks.

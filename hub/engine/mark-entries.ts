@@ -31,11 +31,13 @@ import type { MarkedEntry, MarkReport } from '../../core/model/protocol/response
 import { getPersonName } from '../../core/model/protocol/roles';
 import { isRuleName } from '../../core/rules/formats/model';
 import { createUnknownEntryError } from '../state/hub-state';
+import type { HideDetails } from '../store/hide-details';
 import type { WithheldEntries } from '../store/import';
 import { type LogLine, readPages, StoredLine, parseLineTail, parseStoredEntry } from '../store/log-reader';
 import { REAPPLIED_REASON } from '../store/mark-record';
 import { eraseNote, eraseNotesOf, eraseWithEntry, listNotesWithText, type NoteEraser } from './erase-notes';
 import type { HiddenEntries } from './hidden-entries';
+import { appendNoteMarks } from './hide-notes';
 import { addLaterVersions, type HideContext, listOutgrown, readEntries } from './hide-versions';
 import { appendHideMarks, toLaterTime } from './hides';
 import { executeCommand, type LogEngine } from './log-engine';
@@ -387,11 +389,13 @@ export async function markEntries(
 /** Finds the selected versions among those that were ever hidden, because a restore may have lost them. */
 function findMarkedVersions({ hiddenEntries, author }: MarkContext, selection: Selection): readonly EntryName[] {
   const { origin, type, id, person, since } = selection;
-  if (person !== undefined || since !== undefined) return [];
+  if (since !== undefined) return [];
   const versions = [...hiddenEntries.hides.values()].filter(
     (hide) => (origin ?? hide.origin) === hide.origin && (type ?? hide.type) === hide.type,
   );
-  const readable = versions.filter((hide) => canRead(author.readFilter, hide));
+  const readable = versions.filter(
+    (hide) => canRead(author.readFilter, hide) && (person === undefined || hide.details.person === person),
+  );
   if (id === undefined) return readable;
 
   const typedId = id.replace(ANY_PROJECT, '');
@@ -402,17 +406,58 @@ function findMarkedVersions({ hiddenEntries, author }: MarkContext, selection: S
   return matches.length === 1 ? matches : [];
 }
 
-/** Hides or unhides the selected versions, and all that follow them. */
+/** Finds the flags, answers and replies of the selected user, if there is one. */
+async function findPersonsNotes({ summary, author }: MarkContext, selection: Selection): Promise<readonly EntryName[]> {
+  const { origin, type, id, person, since } = selection;
+  if (person === undefined || id !== undefined) return [];
+  const notes: EntryName[] = [];
+  for (const note of await summary.findNotes()) {
+    const { entry } = note;
+    if (!isClientOf(note.client, person) || !canRead(author.readFilter, entry)) continue;
+    if ((origin ?? entry.origin) !== entry.origin || (type ?? entry.type) !== entry.type) continue;
+    if (since === undefined || Date.parse(note.at) >= Date.parse(since)) notes.push({ ...entry, id: note.id });
+  }
+  return notes;
+}
+
 async function hideOrUnhide(context: MarkContext, request: MarkRequest): Promise<MarkReport> {
+  const { engine, hiddenEntries, author } = context;
+  const { id, person } = request.of;
+  checkContent(getMarkContent(request));
+  const reason = normalizeContent(request.reason);
+  const details = { ...(reason !== '' && { reason }), ...(person !== undefined && { person }) };
+
+  const found = await findEntries(context, request.of);
+  const isFound = id !== undefined && found.length > 0;
+  const selected = isFound ? found : [...found, ...findMarkedVersions(context, request.of)];
+  const notes = await findPersonsNotes(context, request.of);
+  if (selected.length + notes.length === 0) throw createNoEntriesError(request.of);
+
+  const kind = request.mark === 'hidden' ? 'hidden' : 'shown';
+  const unmarkedNotes = notes.filter((note) => hiddenEntries.hiddenNoteIds.has(note.id) !== (kind === 'hidden'));
+  await appendNoteMarks(engine, unmarkedNotes, kind, { client: author.client, details });
+
+  const { covered, stillHidden } = await markVersions(context, request, selected, details);
+  const coveredKeys = new Set(covered.map(entryKey));
+  return {
+    count: covered.length,
+    entries: toMarkedEntries(found.filter((entry) => coveredKeys.has(entryKey(entry)))),
+    others: [],
+    ...(stillHidden > 0 && { still_hidden: stillHidden }),
+    ...(notes.length > 0 && { notes: notes.length }),
+  };
+}
+
+/** Hides or unhides the selected versions, and all that follow them. */
+async function markVersions(
+  context: MarkContext,
+  request: MarkRequest,
+  selected: readonly Pick<EntryName, 'origin' | 'id'>[],
+  details: HideDetails,
+): Promise<{ readonly covered: readonly EntryName[]; readonly stillHidden: number }> {
   const { engine, author } = context;
   const isHidden = request.mark === 'hidden';
   const isOneEntry = request.of.id !== undefined;
-  const stamp = { client: author.client, content: getMarkContent(request) };
-  checkContent(stamp.content);
-
-  const found = await findEntries(context, request.of);
-  const selected = isOneEntry && found.length > 0 ? found : [...found, ...findMarkedVersions(context, request.of)];
-  if (selected.length === 0) throw createNoEntriesError(request.of);
   const selectedKeys = new Set(selected.map(entryKey));
 
   // The hub covers the versions that arrive after a hide. Another round covers those that arrive just before it.
@@ -430,22 +475,12 @@ async function hideOrUnhide(context: MarkContext, request: MarkRequest): Promise
       const line = version.isAwaited ? undefined : await engine.find(version);
       if (line !== undefined) author.beforeWithhold?.(parseStoredEntry(line));
     }
-    const targets = unmarked.map((version) => ({ ...version, isHidden, at }));
-    await appendHideMarks(engine, targets, stamp);
-    if (isHidden && unmarked.length > 0 && round < MAX_ROUNDS) {
-      entries = await readEntries(context, selected);
-      continue;
-    }
+    const targets = unmarked.map((version) => ({ ...version, isHidden, at, details }));
+    await appendHideMarks(engine, targets, { client: author.client });
 
-    const coveredKeys = new Set(covered.map(entryKey));
-    const listed = toMarkedEntries(found.filter((entry) => coveredKeys.has(entryKey(entry))));
-    const stillHidden = versions.length - covered.length;
-    return {
-      count: covered.length,
-      entries: listed,
-      others: [],
-      ...(stillHidden > 0 && { still_hidden: stillHidden }),
-    };
+    const isDone = !isHidden || unmarked.length === 0 || round === MAX_ROUNDS;
+    if (isDone) return { covered, stillHidden: versions.length - covered.length };
+    entries = await readEntries(context, selected);
   }
 }
 

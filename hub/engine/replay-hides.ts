@@ -1,8 +1,9 @@
 /** After a restore, repeats the hides that the log lacks, also for the versions that it has lost. */
 
-import { entryKey, isEntryType } from '../../core/model/entry/entry';
+import { entryKey, type EntryName, isEntryType } from '../../core/model/entry/entry';
 import { parseStoredEntry } from '../store/log-reader';
-import { REAPPLIED_REASON } from '../store/mark-record';
+import type { MarkRecord } from '../store/mark-record';
+import { appendNoteMarks } from './hide-notes';
 import { appendHideMarks, type Hide, type HideTarget } from './hides';
 import type { LogEngine } from './log-engine';
 
@@ -40,7 +41,7 @@ export async function replayHides(
     if (target.isAwaited) targets.push(target);
   }
 
-  const stamp = { client: 'operator', content: REAPPLIED_REASON };
+  const stamp = { client: 'operator' };
   await appendHideMarks(engine, targets, stamp);
 
   // Meanwhile, another hub on the same database may have accepted one of the lost versions.
@@ -50,4 +51,28 @@ export async function replayHides(
   const arrived = checkedAgain.filter(({ isAwaited }) => !isAwaited);
   await appendHideMarks(engine, arrived, stamp);
   return hidden.length;
+}
+
+/** Returns the notes that these marks leave hidden, by the IDs of their lines. */
+function foldNoteHides(marks: readonly MarkRecord[]): ReadonlyMap<string, EntryName> {
+  const notes = new Map<string, EntryName>();
+  for (const { kind, origin, type = 'decision', ids } of marks) {
+    if (kind === 'hidden_note') for (const id of ids) notes.set(id, { origin, type, id });
+    if (kind === 'shown_note') for (const id of ids) notes.delete(id);
+  }
+  return notes;
+}
+
+/**
+ * Hides the notes that the log doesn't hide, whether or not it has them.
+ * @param knownMarks all known marks, in order
+ */
+export async function replayNoteHides(
+  engine: LogEngine,
+  knownMarks: readonly MarkRecord[],
+  loggedMarks: readonly MarkRecord[],
+): Promise<void> {
+  const logged = foldNoteHides(loggedMarks);
+  const notes = [...foldNoteHides(knownMarks).values()].filter(({ id }) => !logged.has(id));
+  await appendNoteMarks(engine, notes, 'hidden', { client: 'operator', details: {} });
 }

@@ -10,6 +10,7 @@ import { ENTRY_TYPES, entryKey, isEntryType } from '../../core/model/entry/entry
 import { markRequestFields } from '../../core/model/protocol/requests';
 import type { AuditLine } from '../../core/model/protocol/responses';
 import { MARK_STATE } from '../monitoring/audit-log';
+import { hideDetailsSchema } from '../store/hide-details';
 import type { WithheldEntries } from '../store/import';
 import { parseLineTail, parseStoredEntry } from '../store/log-reader';
 import { type MarkRecord, REAPPLIED_REASON, toMarkRecord } from '../store/mark-record';
@@ -23,7 +24,7 @@ import { LogSummary } from './log-summary';
 import { redactAgain } from './lost-entries';
 import { markEntries, OPERATOR, withholdAgain } from './mark-entries';
 import { describeRedactedEntries, type MarkedBefore, readReplacedMarks } from './redaction-times';
-import { replayHides } from './replay-hides';
+import { replayHides, replayNoteHides } from './replay-hides';
 
 const markRequestSchema = z.object(markRequestFields);
 const recordSchema = z.object({
@@ -32,7 +33,8 @@ const recordSchema = z.object({
   id: z.string(),
   received_at: z.string(),
   sequence: z.int(),
-  kind: z.enum(['redacted', 'hidden', 'shown', 'erased_note']),
+  kind: z.enum(['redacted', 'hidden', 'shown', 'erased_note', 'hidden_note', 'shown_note']),
+  ...hideDetailsSchema.shape,
   origin: z.string(),
   type: z.enum(ENTRY_TYPES).exactOptional(),
   counts_from: z.string().exactOptional(),
@@ -214,7 +216,7 @@ export async function replayMarks(
 
   // Work out what should be erased now, and leave out what the restored log has erased already.
   const thisHubsAuditMarks = auditMarks.filter(({ hub }) => hub === engine.hubId);
-  const replacedMarks = await readReplacedMarks(replacedWithheldEntries.size > 0 ? replacedLogs : []);
+  const replacedMarks = await readReplacedMarks(replacedLogs);
   const knownMarks = sortMarks([...thisHubsAuditMarks, ...replacedMarks, ...backupMarks]);
   const droppedKeys = await findDroppedKeys(engine, backupMarks);
   const withheld = new Map(foldErasures([...thisHubsAuditMarks, ...backupMarks]));
@@ -242,6 +244,7 @@ export async function replayMarks(
   }
   const loggedHides = new Map([...foldHides(backupMarks)].filter(([key]) => !droppedKeys.has(key)));
   count += await replayHides(engine, foldHides(knownMarks), loggedHides);
+  await replayNoteHides(engine, knownMarks, backupMarks);
 
   const redoItems: RedoItem[] = [];
   const hiddenEntries = await HiddenEntries.follow(engine);

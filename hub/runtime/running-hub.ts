@@ -47,6 +47,7 @@ import { ClientAdmin } from '../server/client-admin';
 import { DailyQuota } from '../server/daily-quota';
 import { EntryMarker } from '../server/entry-marker';
 import { Feed } from '../server/feed';
+import { listHiddenUpdates } from '../server/hide-reports';
 import type { Routes } from '../server/http-routes';
 import type { HubContext } from '../server/hub-context';
 import { HubServer } from '../server/hub-server';
@@ -479,6 +480,7 @@ export class RunningHub {
       mirrors: listReadableMirrors(openedEngine.engine.clients, this.auth, identity),
       problems: alerts.map(formatAlert),
       troubles: alerts,
+      hidden_updates: listHiddenUpdates({ hiddenEntries: openedEngine.hiddenEntries, auth: this.auth }, identity),
       ...(notes.length > 0 && { notes }),
     };
   }
@@ -563,6 +565,8 @@ export class RunningHub {
       guide_search: this.getGuideOffer(identity),
       drafts: 'supported',
       ...(identity.kind === 'client' && engine.clients.findMirror(identity.project) && { mirrored: true }),
+      hides:
+        identity.kind === 'client' ? this.deps.openedEngine.hiddenEntries.getHideRevision(identity.project) : undefined,
       ...(archived.length > 0 && { archived }),
       held: findReadableHeldFiles(engine.clients, this.auth.getReadFilter(identity)),
       identity: toPublicIdentity(identity),

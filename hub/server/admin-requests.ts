@@ -10,6 +10,7 @@ import type { AuditReader } from './audit-reader';
 import type { Credential, Identity } from './authenticator';
 import type { ClientAdmin } from './client-admin';
 import type { EntryMarker } from './entry-marker';
+import { listHideNotices } from './hide-reports';
 import type { HubContext } from './hub-context';
 import { listUserNames } from './mention-names';
 import type { MirrorAdmin } from './mirror-admin';
@@ -90,6 +91,15 @@ export const ADMIN_REQUESTS: { readonly [K in AdminRequestKind]: AdminRequestRul
       kind: 'marked',
       ...(await entryMarker.retractAgain(version, caller)),
     }),
+  },
+  hide_notices: {
+    permissions: { client: 'reader' },
+    cost: 5,
+    handle: async (context, _request, caller) => {
+      // Read the revision first, so that a client fetches again if the list changes meanwhile.
+      const revision = caller.kind === 'client' ? context.hiddenEntries.getHideRevision(caller.project) : undefined;
+      return { kind: 'hide_notices', revision: revision ?? '', notices: await listHideNotices(context, caller) };
+    },
   },
   join: {
     permissions: { invitation: 'reader' },

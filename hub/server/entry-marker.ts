@@ -74,7 +74,7 @@ function parseProjectMark({
 }
 
 /** Whether a client is the caller, or belongs to the same user. */
-function isOwnClient(identity: Identity, client: string): boolean {
+export function isOwnClient(identity: Identity, client: string): boolean {
   if (identity.kind !== 'client' && identity.kind !== 'machine') return false;
   return client === identity.client || (identity.person !== undefined && isClientOf(client, identity.person));
 }

@@ -37,11 +37,13 @@ export class LineReader {
 
   constructor(
     private readonly log: LogReader,
-    private readonly hiddenEntries: Pick<HiddenEntries, 'sequences' | 'keys'>,
+    private readonly hiddenEntries: Pick<HiddenEntries, 'sequences' | 'keys' | 'publicMarks'>,
   ) {}
 
   filterVisible(filter: LineFilter, lines: readonly LogLine[]): readonly LogLine[] {
-    return filterLines(filter, lines, this.hiddenEntries.sequences);
+    const { sequences, publicMarks } = this.hiddenEntries;
+    const visibleLines = filterLines(filter, lines, sequences);
+    return publicMarks.size === 0 ? visibleLines : visibleLines.map((line) => publicMarks.get(line.sequence) ?? line);
   }
 
   findWithheldParents(filter: LineFilter, lines: readonly LogLine[]): Promise<readonly WithheldVersion[]> {

@@ -44,6 +44,7 @@ import { findGuideDetail, listProjectGuides } from '../web-data/query-guides';
 import { ADMIN_REQUESTS, handleAdminRequest, isAdminRequest } from './admin-requests';
 import { findTrustError, type SessionIdentity } from './authenticator';
 import { answerGuideList, answerGuideRead, answerGuideSearch, MAX_GUIDE_REQUEST_BYTES } from './guide-requests';
+import { listHiddenUpdates } from './hide-reports';
 import {
   allowOnly,
   readJsonBody,
@@ -192,7 +193,8 @@ export class WebUiRoutes {
     const isOperator = hasPermission(identity, 'page_hub');
     if (path === '/v1/hub') {
       if (!isOperator) return 404;
-      return isAdminPost ? this.administer(identity, request) : this.getOverview();
+      if (isAdminPost) return this.administer(identity, request);
+      return { ...(await this.getOverview()), hidden_updates: listHiddenUpdates(this.context, identity) };
     }
 
     if (!hasPermission(identity, 'page_entries') || auth.access(identity)?.pending === true) return 403;

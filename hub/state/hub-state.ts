@@ -291,7 +291,7 @@ class BatchPlanner {
       return { kind: 'marked', sequence: existingMark.sequence };
     }
 
-    const { kind, origin, type, ids, notes, restates, awaited, parents } = decodeMark(stampedMark.mark);
+    const { kind, origin, type, ids, notes, restates, awaited, parents, note_ids } = decodeMark(stampedMark.mark);
     const conflict = takesIds === true ? this.addPlaceholders(stampedMark) : undefined;
     if (conflict !== undefined) return { kind: 'refused', error: conflict };
 
@@ -311,6 +311,7 @@ class BatchPlanner {
       ...(restates && { restates }),
       ...(awaited && { awaited }),
       ...(parents && { parents }),
+      ...(note_ids && { note_ids }),
     };
     const mark = encodeMark({ kind, origin, type, ids, sequences, ...details });
     const content = encodeJsonString(stampedMark.content);

@@ -4,14 +4,16 @@
  */
 
 import { entryKey, type EntryType, type Mark, type StoredEntry } from '../../core/model/entry/entry';
+import { decodeHideDetails, type HideDetails, REAPPLIED_REASON } from './hide-details';
 import { type LogLine, parseMark, parseStoredEntry } from './log-reader';
 
-/** The content of a mark that a restore has repeated. A repeated redaction counts from its `timestamp`. */
-export const REAPPLIED_REASON = 'Reapplied after a restore';
+export { REAPPLIED_REASON };
 
-export interface MarkRecord extends Pick<Mark, 'origin' | 'ids' | 'parents'>, Pick<LogLine, 'id' | 'sequence'> {
-  /** For `erased_note`, `ids` has the key of each note's line, which may be of any project. */
-  readonly kind: 'redacted' | 'hidden' | 'shown' | 'erased_note';
+export interface MarkRecord
+  extends Pick<Mark, 'origin' | 'ids' | 'parents'>, Pick<LogLine, 'id' | 'sequence'>, HideDetails {
+  /** For `erased_note`, `ids` has the key of each note's line, which may be of any project. For `hidden_note` and
+   * `shown_note`, it has their IDs. */
+  readonly kind: 'redacted' | 'hidden' | 'shown' | 'erased_note' | 'hidden_note' | 'shown_note';
   readonly received_at: string;
   /** An older audit record lacks the remaining fields. */
   readonly type?: EntryType;
@@ -26,13 +28,16 @@ export function toMarkRecord(line: LogLine): MarkRecord | undefined {
 
 /** @returns undefined for a note */
 export function summarizeMark(
-  { kind, origin, type, ids, notes, parents, awaited = [] }: Mark,
+  { kind, origin, type, ids, notes, parents, note_ids, awaited = [] }: Mark,
   line: Pick<StoredEntry, 'id' | 'sequence' | 'content' | 'timestamp' | 'received_at'>,
 ): MarkRecord | undefined {
   if (kind !== 'redacted' && kind !== 'hidden' && kind !== 'shown') return undefined;
   const stamp = { id: line.id, sequence: line.sequence, received_at: line.received_at };
   if (notes !== undefined) return { ...stamp, kind: 'erased_note', origin, ids: notes.map(entryKey) };
-  const record = { ...stamp, kind, origin, type, ids: [...ids, ...awaited], ...(parents && { parents }) };
+  const details = kind === 'redacted' ? {} : decodeHideDetails(line.content);
+  if (note_ids !== undefined)
+    return { ...stamp, ...details, kind: kind === 'shown' ? 'shown_note' : 'hidden_note', origin, type, ids: note_ids };
+  const record = { ...stamp, ...details, kind, origin, type, ids: [...ids, ...awaited], ...(parents && { parents }) };
   const isDated = parents !== undefined || line.content === REAPPLIED_REASON;
   return isDated ? { ...record, counts_from: line.timestamp } : record;
 }

@@ -118,6 +118,18 @@ function RedactDialog({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   );
 }
 
+function UnhideAllDialog({ entry: { origin, id } }: { readonly entry: EntryDetail }): JSX.Element {
+  const send = async (): Promise<JSX.Element> => {
+    await state.sendAdminRequest('mark', { mark: 'shown', reason: '', of: { origin, id }, all_versions: true });
+    return <p>Readers have all versions.</p>;
+  };
+  return (
+    <ConfirmDialog title="Also unhide the earlier versions?" verb="Unhide all versions" send={send}>
+      <p>Readers have the newest version. The earlier ones stay hidden, because the entry was edited after its hide.</p>
+    </ConfirmDialog>
+  );
+}
+
 export function OperatorActions({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   const { sequence, origin, id, flags } = entry;
   const isHidden = flags.includes('hidden');
@@ -126,6 +138,9 @@ export function OperatorActions({ entry }: { readonly entry: EntryDetail }): JSX
     state.navigate(state.entryHref(sequence), true);
     state
       .sendAdminRequest('mark', { mark: isHidden ? 'shown' : 'hidden', reason: '', of: { origin, id } })
+      .then(({ still_hidden }) => {
+        if (still_hidden !== undefined) state.dialog.value = <UnhideAllDialog entry={entry} />;
+      })
       .catch((error: unknown) => {
         state.dialog.value = (
           <Dialog title="Couldn’t update the entry">

@@ -4,7 +4,7 @@ import { signal } from '@preact/signals';
 import type { JSX, RenderableProps } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { type HubNode, type HubOverview, SAMPLE_INTERVAL_MS, MAX_SAMPLES } from '../../core/model/protocol/web-api';
-import { formatEntryCount, formatNumber, formatCount, sumCounts, formatTime } from './components';
+import { formatEntryCount, formatNumber, formatCount, sumCounts, formatTime, Link } from './components';
 import { PeopleSection } from './people';
 import * as state from './state';
 
@@ -289,6 +289,11 @@ export function HubScreen(): JSX.Element {
       {listAlerts(overview).map(([subject, text]) => (
         <p key={subject + text} class="notice">
           <b>{subject}</b> {text}
+        </p>
+      ))}
+      {overview.hidden_updates?.map(({ origin, id, sequence }) => (
+        <p key={sequence} class="notice">
+          The hidden entry {origin}/{id} has a <Link href={state.entryHref(sequence)}>new version</Link>.
         </p>
       ))}
       <Charts overview={overview} />

@@ -84,7 +84,10 @@ const InviteDialog = (): JSX.Element => (
  */
 const hideAll = (person: string): Promise<string> =>
   state.sendAdminRequest('mark', { mark: 'hidden', reason: `${person} was removed`, of: { person } }).then(
-    ({ count }) => `Hid ${formatEntryCount(count)}. To unhide them, run: ctx hub unhide --person ${person}`,
+    ({ count, notes }) => {
+      const hiddenNotes = notes === undefined ? '' : ', and their replies and flags';
+      return `Hid ${formatEntryCount(count)}${hiddenNotes}. To unhide them, run: ctx hub unhide --person ${person}`;
+    },
     (error: unknown) => `Couldn’t hide the entries: ${getErrorMessage(error)}`,
   );
 

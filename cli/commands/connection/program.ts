@@ -24,6 +24,7 @@ import { chooseWording } from '../../../core/model/entry/wording';
 import { parseToken } from '../../../core/model/protocol/token';
 import { LEADERLESS_WARNING, type SyncSnapshot } from '../../../core/model/sync/sync-state';
 import { toCheckoutOptions } from '../../common/checkout-options';
+import { formatHideNotices, takeHideNotices } from '../../common/hide-report';
 import { syncOnce, trySync } from '../../common/hub-operations';
 import { openCommandCheckout, sendFromWorktrees } from '../../common/open-checkout';
 import { addCommand, printResult, formatJsonOutput, type JsonFlag, sanitizeLine } from '../../common/output';
@@ -71,7 +72,9 @@ async function runSync(flags: JsonFlag, context: CommandContext): Promise<void> 
   const mergedDrafts = await promoteDrafts(paths, toCheckoutOptions(io, 'ctx'), { isForced: true });
   const { editCount, text: unsharedText } = await summarizeUnshared(paths, io, false);
   const dropped = await findDroppedEntries(paths, io.env);
-  const droppedText = formatDroppedEntries(dropped)
+  const marksAs = flags.json === true ? undefined : 'announced';
+  const hidden = await takeHideNotices(paths, io.env, { until: 'announced', marksAs });
+  const noticeText = [...formatDroppedEntries(dropped), ...formatHideNotices(hidden)]
     .map((line) => `${line}\n`)
     .join('');
 
@@ -81,7 +84,7 @@ async function runSync(flags: JsonFlag, context: CommandContext): Promise<void> 
   const otherFolders = await findWaitingFolders(paths, io.env);
   const headline = `${mayBeBehind ? 'Synced to' : 'Up to date at'} #${sequence}: ${receivedCount} received, ${sharedCount} sent\n`;
   const otherFoldersText = [...formatWaitingFolders(otherFolders, chooseWording(io)), ''].join('\n');
-  const text = headline + formatMergedDrafts(mergedDrafts, io) + unsharedText + droppedText + otherFoldersText;
+  const text = headline + formatMergedDrafts(mergedDrafts, io) + unsharedText + noticeText + otherFoldersText;
   const fields = {
     received: receivedCount,
     shared: sharedCount,
@@ -90,6 +93,7 @@ async function runSync(flags: JsonFlag, context: CommandContext): Promise<void> 
     unshared_edits: editCount,
     merged_drafts: mergedDrafts.length,
     ...(dropped.length > 0 && { dropped }),
+    ...(hidden.length > 0 && { hidden }),
     other_folders: otherFolders,
     ...(mayBeBehind && { leaderless: true }),
   };

@@ -501,7 +501,9 @@ async function sendAndPrintTotals(
 
   const isIdle = plan.steps.length + sharedCount + rejections.length === 0;
   const idleText = skippedCount === undefined ? 'The outbox is empty' : 'Nothing to share';
-  const text = `${isIdle ? idleText : `Shared ${pluralize(sharedCount, 'entry', 'entries')}`}\n`;
+  const withheld = result.outcomes.filter((outcome) => outcome.kind === 'shared' && outcome.withheld !== undefined);
+  const reach = withheld.length === 0 ? '' : `, but the hub keeps ${withheld.length} from readers`;
+  const text = `${isIdle ? idleText : `Shared ${pluralize(sharedCount, 'entry', 'entries')}${reach}`}\n`;
   const summary = await summarize?.();
   const fields = {
     shared: sharedCount,

@@ -19,6 +19,7 @@ import { describeReplyCount } from '../../../core/model/entry/notes';
 import type { Wording } from '../../../core/model/entry/wording';
 import { toFlagJson } from '../../../core/reading/view/entry-json';
 import { formatOpenFlags } from '../../common/flag-report';
+import { formatHideNotices, takeHideNotices } from '../../common/hide-report';
 import { openCatalog } from '../../common/open-catalog';
 import { createNoticePrinter, pluralize } from '../../common/output';
 import { getTerminalStyle } from '../../common/terminal-style';
@@ -78,6 +79,7 @@ export async function collectNews(
     hasMoreReplies: page?.hasMoreReplies === true,
     flagLines: await formatOpenFlags(flags, catalog, getTerminalStyle(io)),
     dropped: mayHaveDropped ? await findDroppedEntries(paths, io.env) : [],
+    hidden: await takeHideNotices(paths, io.env, { until: 'read', marksAs: isText ? 'announced' : undefined }),
     otherFolders: await findWaitingFolders(paths, io.env),
     ...(await checkFollowedSources(paths, isOnline, io)),
   };
@@ -85,11 +87,12 @@ export async function collectNews(
 
 type News = Awaited<ReturnType<typeof collectNews>>;
 
-export const newsToJson = ({ unreadItems, flags, outdatedSources, otherFolders, dropped }: News): object => ({
+export const newsToJson = ({ unreadItems, flags, outdatedSources, otherFolders, dropped, hidden }: News): object => ({
   unread: unreadItems.length,
   flags: flags.map(toFlagJson),
   other_folders: otherFolders,
   ...(dropped.length > 0 && { dropped }),
+  ...(hidden.length > 0 && { hidden }),
   rules_behind: outdatedSources.map(({ source, count }) => ({ source, count })),
 });
 
@@ -105,8 +108,8 @@ function summarizeUnread({ unreadItems, hasMore }: News): string[] {
   return [`  ${counts.join(', ')} from ${origins.join(', ')}${hasMore ? ', and more' : ''}`];
 }
 
-function summarizeForYou({ mentionCount, replyCount, hasMoreReplies, answerCount }: News): string[] {
-  const lines: string[] = [];
+function summarizeForYou({ mentionCount, replyCount, hasMoreReplies, answerCount, hidden }: News): string[] {
+  const lines = formatHideNotices(hidden, '  ');
   if (mentionCount > 0) lines.push(`  ${pluralize(mentionCount, 'entry mentions', 'entries mention')} you`);
   if (replyCount > 0) lines.push(`  ${describeReplyCount(replyCount)}${hasMoreReplies ? ', and more' : ''}`);
   if (answerCount > 0) lines.push(`  ${pluralize(answerCount, 'answer to your flag', 'answers to your flags')}`);

@@ -30,6 +30,7 @@ import { getTitle } from '../../../core/model/entry/entry';
 import { describeMirrorState } from '../../../core/model/entry/mirror-notes';
 import { chooseWording } from '../../../core/model/entry/wording';
 import { capitalize } from '../../../core/model/fields/labels';
+import { describeHiddenUpdate } from '../../../core/model/protocol/hide-messages';
 import type { Cursor } from '../../../core/model/protocol/log-line';
 import type { MirrorInfo } from '../../../core/model/protocol/mirror';
 import { formatReadLimits, formatPendingApproval } from '../../../core/model/protocol/read-access';
@@ -144,7 +145,8 @@ async function collectStatus(
 
   // Read what there is to report. `held` has the entries whose merged text the mirror hasn't published.
   const isMirrored = isOnline ? hub.hello.mirrored === true : connection.mirrored === true;
-  const { mirrors = [] } = isOnline && !(hub.status instanceof HubError) ? hub.status : {};
+  const { mirrors = [], hidden_updates: hiddenUpdates } =
+    isOnline && !(hub.status instanceof HubError) ? hub.status : {};
   const syncProgress = isMirrored ? await readSyncProgress(paths, env) : undefined;
   const { held = {} } = syncProgress ?? {};
   const pendingEntries = await outbox.listPending();
@@ -165,6 +167,7 @@ async function collectStatus(
     pendingEntries,
     rejections,
     states: omitLeftToMirror(await readStates(), drafts),
+    hiddenUpdates,
     mirror: mirrors.find(({ project }) => project === connection.project),
     staleImports: omitRecords(staleImports, isMirrored),
     news: await collectNews(paths, { isOnline, mayHaveDropped: mayHaveDropped(await readVersions()), isText }, io),
@@ -188,6 +191,7 @@ function hubToJson(hub: ProjectStatus['hub']): object {
 }
 
 function statusToJson({
+  hiddenUpdates,
   mirror,
   drafts,
   connection,
@@ -237,6 +241,7 @@ function statusToJson({
       at: rejectedAt,
     })),
     ...newsToJson(news),
+    hidden_updates: hiddenUpdates,
     known_hub: hub_id,
     hub: hubToJson(hub),
     ...(isOffline ? {} : { lag: getLag(hub, cursor) }),
@@ -381,6 +386,7 @@ function formatSummary(status: ProjectStatus, cloneLines: readonly string[] | un
       '',
       `Rejected: ${names?.getName(entry) ?? entry.id}: ${error.message}`,
     ]),
+    ...(status.hiddenUpdates ?? []).flatMap((update) => ['', describeHiddenUpdate(update)]),
     ...formatNews(news, wording),
   ];
 }

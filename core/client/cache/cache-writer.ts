@@ -64,7 +64,7 @@ export interface CacheListener {
   readonly onMarks?: ((marks: readonly SequencedMark[]) => void) | undefined;
   /** Called when the cache is cleared for a full resync. Entries that the hub still has will arrive again. */
   readonly onResync?: (() => void) | undefined;
-  /** Called when displayed entries must be reloaded: the project has another database, or a mirror's labels changed. */
+  /** Called when displayed entries must be reloaded: the project has another database, or labels or notices changed. */
   readonly onCacheReplaced?: (() => void) | undefined;
   readonly journal?: Journal | undefined;
   /** A fixed delay before each export. By default, the delay grows with the cost of the last export. */

@@ -23,8 +23,10 @@ import { sha256Hex } from '../../machine/files/sha256';
 import { ENTRY_TYPES, entryKey } from '../../model/entry/entry';
 import { mergeReadMarks, type ReadMark } from '../../model/entry/read-mark';
 import type { Hello } from '../../model/protocol/responses';
+import type { HideNotice } from '../../model/protocol/responses';
 import type { ProjectPaths } from '../project/project-directory';
 import { findHubFolder } from '../state/hub-folder';
+import { type NoticeState, readNoticeFile, toNoticeKey } from './hide-notices';
 import { findProjectCache, type ProjectCache } from './project-cache';
 import { addOtherViews, getViewKey, getViewLimits, type ViewMark } from './read-views';
 
@@ -209,4 +211,33 @@ export async function loadReadMark(paths: ProjectPaths, env: Env): Promise<Store
     : await updateReadMark(paths, env, (mark) => mark).catch(onHubError(() => undefined));
   const mark = newMark ?? (await findMark(marks, cache)) ?? (await estimateMark(paths, env, cache));
   return mark && includeOtherViews(mark, marks, cache);
+}
+
+/** Lists the user's hidden entries whose notice hasn't reached this state. */
+export async function listHideNotices(paths: ProjectPaths, env: Env, state: NoticeState): Promise<HideNotice[]> {
+  const folder = findHubFolder(paths, env);
+  if (folder === undefined) return [];
+  const { notices, lines } = await readNoticeFile(folder);
+  const doneKeys = new Set<string>();
+  for (const line of lines) {
+    const isDone = 'state' in line && (line.state === state || line.state === 'read');
+    if (isDone) for (const key of line.keys) doneKeys.add(key);
+  }
+  return notices.filter((notice) => !doneKeys.has(toNoticeKey(notice)));
+}
+
+/** A failure only shows the notices again. */
+export async function markHideNotices(
+  paths: ProjectPaths,
+  env: Env,
+  notices: readonly HideNotice[],
+  state: NoticeState,
+): Promise<void> {
+  if (notices.length === 0) return;
+  const openKeys = new Set((await listHideNotices(paths, env, state)).map(toNoticeKey));
+  const keys = notices.map(toNoticeKey).filter((key) => openKeys.has(key));
+  if (keys.length === 0) return;
+  await findHubFolder(paths, env)
+    ?.hideNotices.append([{ state, keys }])
+    .catch(onHubError(() => undefined));
 }

@@ -201,6 +201,7 @@ export class SyncConnector {
       shouldSend,
       log,
       onSharing,
+      onHideNotices: this.options.onCacheReplaced,
     });
     this.session = session;
     status.updateSilently({ isLeaderless: session.isLeaderless });

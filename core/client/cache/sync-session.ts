@@ -1,7 +1,9 @@
 /** Uses one session with the hub: starts sending the outbox, catches up on missed entries, then receives new ones. */
 
 import { type HubError, onHubError } from '../../base/errors';
+import { SerialQueue } from '../../base/serial-queue';
 import { asHubError } from '../../machine/files/file-errors';
+import { isNoteKind } from '../../model/entry/entry';
 import { withSalt } from '../../model/entry/salts';
 import type { Cursor } from '../../model/protocol/log-line';
 import { accessKey, formatPendingApproval } from '../../model/protocol/read-access';
@@ -13,6 +15,7 @@ import { getClientId } from '../state/connection-file';
 import type { HubSession } from '../transport/hub-session';
 import type { ActiveConnection } from './active-connection';
 import type { CacheWriter } from './cache-writer';
+import { updateHideNotices } from './hide-notices';
 import { assertNoLostEntries } from './lost-entries';
 import { handBackRetractions } from './lost-retractions';
 import type { SyncStatus } from './sync-status';
@@ -26,6 +29,7 @@ interface SyncSessionOptions {
   readonly shouldSend: boolean;
   readonly log: (message: string) => void;
   readonly onSharing: (message: string) => void;
+  readonly onHideNotices: (() => void) | undefined;
 }
 
 export class SyncSession {
@@ -34,6 +38,9 @@ export class SyncSession {
   /** Settles when the last batch from the hub has been applied. */
   applyTask: Promise<void> = Promise.resolve();
   private hasEnded = false;
+  /** Whether a batch has shown that the project has hidden entries. */
+  private hasHides = false;
+  private readonly noticeQueue = new SerialQueue();
   /** Tells the sender that the session is closed on purpose, so that it doesn't report that as a failure. */
   private readonly resetController = new AbortController();
 
@@ -68,6 +75,7 @@ export class SyncSession {
 
     await session.close();
     await session.closed;
+    await this.noticeQueue.run(() => Promise.resolve());
     this.hasEnded = true;
     return failure;
   }
@@ -101,6 +109,7 @@ export class SyncSession {
 
     if (isAwaitingApproval) await writer.freeze();
     else await this.prepareCache();
+    await this.updateHideNotices(session.hello.hides ?? '');
     const { cursor, filter } = writer;
     const isSendOnly = isAwaitingApproval || filter.types?.length === 0;
     status.update({ cursor: isSendOnly ? head : cursor });
@@ -158,9 +167,31 @@ export class SyncSession {
     return this.listen(await readLedger(outbox.folder), { isResync: true });
   }
 
+  /** A failure can wait for the next session. */
+  private updateHideNotices(revision: string | undefined): Promise<void> {
+    const { outbox, onHideNotices } = this.options;
+    return this.noticeQueue.run(async () => {
+      const isUpdated = await updateHideNotices(this.session, outbox.folder, revision).catch(onHubError(() => false));
+      if (isUpdated) onHideNotices?.();
+    });
+  }
+
+  /** Fetches the notices again if a batch hides or unhides some of the project's entries. */
+  private watchHides({ entries }: EntriesPush): void {
+    const { project } = this.options.writer.connection;
+    const { head, hides } = this.session.hello;
+    for (const { sequence, mark } of entries) {
+      if (mark?.origin !== project || mark.ids.length === 0 || sequence <= head.sequence) continue;
+      this.hasHides ||= hides !== undefined || mark.kind === 'hidden';
+      // Don't wait, because the response comes after the batches that this one holds up.
+      if (this.hasHides && !isNoteKind(mark.kind)) return void this.updateHideNotices(undefined);
+    }
+  }
+
   private async applyBatch(batch: EntriesPush): Promise<void> {
     if (this.hasEnded || this.wasCacheReset) return;
     const { writer, status } = this.options;
+    this.watchHides(batch);
     const outcome = await writer.apply(batch);
     this.wasCacheReset = outcome === 'cache reset';
     if (this.wasCacheReset) {

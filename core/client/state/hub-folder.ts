@@ -61,6 +61,8 @@ export function buildHubFolder(project: ProjectPaths, env: Env, key: Uint8Array,
     branchIds: createSignedFile('branch.jsonl'),
     /** The entries that were listed before the user had a read mark. It is read only to estimate a first read mark. */
     readSequences: createSignedFile('seen.jsonl'),
+    /** See `hide-notices.ts`. */
+    hideNotices: createSignedFile('hidden.jsonl'),
     quarantineDir: joinNormalized(dir, 'set-aside'),
     /** Held briefly while the outbox, rejected list or ledger is updated. */
     outboxLock: joinNormalized(dir, '.outbox.lock'),

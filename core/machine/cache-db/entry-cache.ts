@@ -297,6 +297,9 @@ function cleanUpAfterRemovals(sql: Sqlite, appliedMarks: readonly SequencedMark[
   for (const origin of new Set(removals.map((removal) => removal.origin))) relinkVersions(sql, origin);
 }
 
+/** Whether a mark changes the lines before it. Hiding notes does, because an earlier note may then decide a flag. */
+const needsResync = ({ kind, note_ids }: SequencedMark): boolean => kind === 'shown' || note_ids !== undefined;
+
 export type Retraction = Pick<SequencedMark, 'origin' | 'ids' | 'at'>;
 
 export const selectRetractions = (sql: Sqlite): readonly Retraction[] =>
@@ -419,7 +422,7 @@ export class EntryCache {
 
       const { shown: lastUnhideSequence = 0 } = progress;
       const newMarks = marks.filter(({ sequence }) => sequence > cachedSequence);
-      const unhideMark = newMarks.findLast(({ kind, sequence }) => kind === 'shown' && sequence > lastUnhideSequence);
+      const unhideMark = newMarks.findLast((mark) => needsResync(mark) && mark.sequence > lastUnhideSequence);
       if (unhideMark !== undefined) {
         // Unhidden entries reappear at their original log positions, which are before the cursor, so start a full
         // resync.

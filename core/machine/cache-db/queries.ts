@@ -221,7 +221,11 @@ export function selectEntriesByReference(sql: Sqlite, view: CacheView, reference
   const numberMatches = /^\d{1,15}$/.test(id) ? selectWhere('sequence = ?', Number(id)) : [];
   if (numberMatches.length > 0) return numberMatches;
   const exactMatches = selectWhere('id = ?', id);
-  return exactMatches.length > 0 ? exactMatches : selectById('id >= ? and id < ?', id, `${id}\uFFFF`);
+  if (exactMatches.length > 0) return exactMatches;
+  const prefixMatches = selectById('id >= ? and id < ?', id, `${id}\uFFFF`);
+  if (prefixMatches.length > 0) return prefixMatches;
+  // An entry keeps its first version's ID, even if that version is withheld.
+  return selectWhere('sequence in (select sequence from entries indexed by changes where supersedes = ?)', id);
 }
 
 type EntryWithId = Pick<StoredEntry, 'id'>;

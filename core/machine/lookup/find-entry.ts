@@ -190,9 +190,14 @@ export async function lookUpEntries(
 
     // 3. A decision record's label or path.
     const record = await findRecord(source, text);
-    if (record !== undefined || requiresFullId) return record;
+    if (record !== undefined) return record;
 
-    // 4. The start of an ID, or else its end.
+    // 4. The ID of a first version that was retracted or hidden.
+    const successors = candidates.filter(({ supersedes }) => supersedes === id);
+    if (new Set(successors.map(({ origin }) => origin)).size === 1) return successors[0];
+    if (requiresFullId) return undefined;
+
+    // 5. The start of an ID, or else its end.
     const prefixMatch = matchEntry(candidates, id, ['prefix'], versions);
     if (prefixMatch !== undefined || id.length < MIN_SUFFIX_LENGTH) return prefixMatch;
     const suffixCandidates = await source.loadEntries([`*${id}`]);

@@ -117,6 +117,8 @@ export interface Mark {
   readonly awaited?: readonly string[];
   /** In a `hidden` or `shown` mark, the ID that each version supersedes, or ''. A restore may lose the version itself. */
   readonly parents?: readonly string[];
+  /** In a `hidden` or `shown` mark without `ids`, the IDs of the lines of the notes that it hides or unhides. */
+  readonly note_ids?: readonly string[];
 }
 
 /** A mark as a line has it. See `mark-form.ts`. */

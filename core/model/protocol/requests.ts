@@ -74,9 +74,11 @@ export const stampedMarkSchema = z.object({
       reply: z.object({ to: z.string() }).exactOptional(),
       awaited: z.array(z.string()).min(1).max(MAX_MARK_IDS).exactOptional(),
       parents: z.array(z.string()).max(MAX_MARK_IDS).exactOptional(),
+      note_ids: z.array(z.string()).min(1).max(MAX_MARK_IDS).exactOptional(),
     })
     .refine(
-      ({ ids, notes, reply, awaited }) => [ids.length > 0, notes, reply, awaited].filter(Boolean).length === 1,
+      ({ ids, notes, reply, awaited, note_ids }) =>
+        [ids.length > 0, notes, reply, awaited, note_ids].filter(Boolean).length === 1,
       'must have exactly one kind of target',
     ),
 });
@@ -213,6 +215,7 @@ const requestSchemas = [
   z.object(envelopeFields('person_list')),
   /** Returns the names that a text can mention. */
   z.object(envelopeFields('user_names')),
+  z.object(envelopeFields('hide_notices')),
   z.object({ ...envelopeFields('person_role'), name: z.string(), role: z.enum(ROLES) }),
   /**
    * Removes a user. If `machine` is set, only that machine is removed. If `invited` is set, everyone the user invited

@@ -130,6 +130,8 @@ const helloSchema = () =>
     drafts: z.string().optional(),
     /** Set if the client's project is mirrored. `status` has the details. */
     mirrored: z.boolean().optional(),
+    /** Changes whenever `hide_notices` may have. Absent if none of the project's entries was ever hidden. */
+    hides: z.string().optional(),
     /** The archived projects that the client may read. Absent if there are none. */
     archived: z.array(z.string()).optional(),
     /** The readable entries whose files a mirror couldn't publish. Absent if there are none. */
@@ -219,7 +221,7 @@ const markReportSchema = () =>
     copies: z.array(markedEntrySchema()).optional(),
     /** The project's readable entries and guides that have lines of the redacted or hidden text. */
     repeats: z.array(repeatSchema()).optional(),
-    /** After a redaction, how many notes were erased, and the sequence numbers of those that couldn't be. */
+    /** How many notes were erased, hidden or unhidden, and the sequence numbers of those that couldn't be. */
     notes: z.int().min(0).optional(),
     remaining_notes: z.array(z.int()).optional(),
     /** After one note was erased, the oldest of its entry's other notes that have text, and how many more there are. */
@@ -301,6 +303,21 @@ const personInfoSchema = () =>
   });
 export type PersonInfo = InferLazy<typeof personInfoSchema>;
 
+/** A hidden entry, as its author is told of it. `id` is that of its first version. */
+const hideNoticeSchema = () =>
+  z.object({
+    id: z.string(),
+    type: z.enum(ENTRY_TYPES),
+    title: z.string(),
+    at: z.string(),
+    reason: z.string().optional(),
+  });
+export type HideNotice = InferLazy<typeof hideNoticeSchema>;
+
+/** A hidden entry, and the sequence number of its new version. */
+const hiddenUpdateSchema = () => z.object({ origin: z.string(), id: z.string(), sequence: z.int() });
+export type HiddenUpdate = InferLazy<typeof hiddenUpdateSchema>;
+
 const statusInfoSchema = () =>
   z.object({
     hub: z.string(),
@@ -328,6 +345,8 @@ const statusInfoSchema = () =>
     problems: z.array(z.string()),
     /** The same problems as structured alerts. Optional, because the status of any hub must be readable. */
     troubles: z.array(z.object({ name: z.string(), what: z.string(), next: z.string(), since: z.string() })).optional(),
+    /** Only for an operator. Absent if there are none. */
+    hidden_updates: z.array(hiddenUpdateSchema()).optional(),
     /** What an operator should know, but doesn't make the hub unhealthy. Absent if there is nothing. */
     notes: z.array(z.string()).optional(),
   });
@@ -401,6 +420,8 @@ const responseSchemas = {
       /** The tokens that never expire. Present only if the hub uses sign-in. */
       no_expiry: z.array(z.string()).optional(),
     }),
+  hide_notices: () =>
+    z.object({ ...envelopeFields('hide_notices'), revision: z.string(), notices: z.array(hideNoticeSchema()) }),
   user_names: () => z.object({ ...envelopeFields('user_names'), names: z.array(z.string()) }),
   identity: () => z.object({ ...envelopeFields('identity'), expires_at: z.string() }),
   linked: () => z.object({ ...envelopeFields('linked'), client_id: z.string(), revoked_token: z.boolean() }),

@@ -444,6 +444,10 @@ export interface HubOverview {
   readonly at: string;
   readonly nodes: readonly HubNode[];
   readonly problems: readonly string[];
+  /** The hidden entries that have a new version, and that version's number. */
+  readonly hidden_updates?:
+    | readonly { readonly origin: string; readonly id: string; readonly sequence: number }[]
+    | undefined;
   /** The median and p99 publish latency, in ms. */
   readonly publish: readonly (readonly [number, number] | null)[];
   readonly shared: readonly number[];

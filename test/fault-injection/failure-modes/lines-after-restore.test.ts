@@ -110,6 +110,23 @@ describe('withheld lines after the data directory is lost (needs Git)', function
       assert.deepEqual(await listTitles(), ['Lock the door', 'Lock the gate', 'Use UTC', 'Use cron']);
     });
 
+  it('stay out of the history of a hidden ADR that was corrected, and whose newest version is released', async () => {
+    await merge({ 'docs/adr/0002-door.md': formatAdr('2. Lock the door', LEAK) });
+    await node.run('hide', '2');
+    await merge({ 'docs/adr/0002-door.md': formatAdr('2. Lock the back door', LEAK) });
+    assert.match(await node.run('status'), /has a new version/);
+    await merge({ 'docs/adr/0002-door.md': formatAdr('2. Lock the back door', 'The code is in the vault.') });
+    assert.match(await node.run('mirror', '--now'), /It is hidden.*ctx hub unhide/);
+    const reader = await joinTeam(node.hub, 'bob');
+    assert.doesNotMatch(await reader.print('list'), /door/);
+
+    assert.match(await node.run('unhide', '2'), /2 earlier versions stay hidden/);
+    assert.doesNotMatch(await node.run('mirror', '--now'), /hidden/);
+    await reader.print('sync');
+    assert.match(await reader.print('show', 'shop/ADR-2'), /in the vault/);
+    assert.doesNotMatch(await reader.print('history', 'shop/ADR-2'), /walrus/);
+  });
+
   for (const command of ['hide', 'redact'])
     it(`hold back a copy of a guide after "${command}"`, async () => {
       await merge({ 'docs/door.md': formatGuide('Doors', LEAK) });

@@ -4,6 +4,7 @@ const RESTORES = ['test/fault-injection/failure-modes/erasures-after-restore.tes
 const ENTRANCE = ['test/fault-injection/failure-modes/entrance.test.ts'];
 const REPLAY = ['test/unit/hub/engine/replay-marks.test.ts'];
 const HIDES = ['test/unit/hub/engine/hides.test.ts'];
+const HIDE_REPORTS = ['test/integration/cli/sharing/hidden-entries.test.ts'];
 const LINES = ['test/fault-injection/failure-modes/lines-after-restore.test.ts'];
 const LIMITS = ['test/security/user-management-single-node.test.ts'];
 const OLDER_DATABASE = ['test/integration/postgres/older-database.test.ts'];
@@ -105,6 +106,30 @@ const MUTANTS = [
     tests: HIDES,
     grep: 'covers later versions',
     edits: [['hideLaterVersions', 'hiddenEntries.hides.size === 0', 'true']],
+  },
+  {
+    name: 'hides: readers get the reason',
+    tests: HIDE_REPORTS,
+    grep: 'reported to its author',
+    edits: [['LineReader.filterVisible', 'publicMarks.size === 0', 'true']],
+  },
+  {
+    name: 'hides: a teammate is told the reason',
+    tests: HIDE_REPORTS,
+    grep: 'reported to its author',
+    edits: [['listHideNotices', '!isOwnClient(caller, version.client)', 'false']],
+  },
+  {
+    name: "hides: a cache keeps a user's hidden notes",
+    tests: HIDE_REPORTS,
+    grep: 'replies, flags and answers',
+    edits: [['needsResync', ' || note_ids !== undefined', '']],
+  },
+  {
+    name: "hides: a restore brings a user's hidden notes back",
+    tests: HIDE_REPORTS,
+    grep: 'replies, flags and answers',
+    edits: [['replayNoteHides', '!logged.has(id)', 'false']],
   },
   {
     name: 'hides: a version overtakes the hide',

@@ -116,6 +116,18 @@ describe('a retracted entry (needs Git)', () => {
     assert.deepEqual(await read('Prices'), ['Prices are public']);
   });
 
+  it("stores a job's edit of a hidden entry for no reader, until it is unhidden", async () => {
+    const number = await share('Margins are twelve percent for walruses');
+    commit(shop);
+    const { clone: checkout } = await job();
+    await operator('hide', `shop/${idOf(number)}`);
+    edit(checkout, 'CONVENTIONS.md', 'walruses', 'walruses and seals');
+    assert.match(succeeded(await checkout.ctx(['publish', '--merged'])).stdout, /hidden|from readers/);
+    assert.deepEqual(await read('Margins'), []);
+    await operator('unhide', `shop/${idOf(number)}`);
+    assert.deepEqual(await read('Margins'), ['Margins are twelve percent for walruses and seals']);
+  });
+
   it("can be identified by a number that a teammate just received, or by another project's number", async () => {
     const bob = clone(shop, { name: path.basename(shop.dir) });
     await connect(bob, hub, ['--client', 'carl@desk']);

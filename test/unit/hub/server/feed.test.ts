@@ -4,6 +4,7 @@ import { ENTRY_TYPES } from '../../../../core/model/entry/entry';
 import type { Cursor } from '../../../../core/model/protocol/log-line';
 import { toReadFilter } from '../../../../core/model/protocol/read-access';
 import { MAX_FEED_FRAME_BYTES, MAX_UNSENT_FEED_BYTES } from '../../../../hub/config/limits';
+import { HiddenEntries } from '../../../../hub/engine/hidden-entries';
 import { Feed, type FeedListener } from '../../../../hub/server/feed';
 import { createLineFilter, matchesLine, type LineFilter } from '../../../../hub/server/line-filter';
 import { FakeSocket, MemoryLog } from '../../../support/memory-log';
@@ -128,7 +129,7 @@ describe('feed', () => {
         async (steps, old) => {
           const log = new MemoryLog();
           if (old.length > 0) log.commit(old);
-          const feed = new Feed(log, { sequences: new Set(), keys: new Set() });
+          const feed = new Feed(log, new HiddenEntries());
           const readers: Reader[] = [];
           for (const action of steps) await act(action, feed, log, readers);
           const open = readers.filter((reader) => reader.socket.isOpen());
@@ -152,7 +153,7 @@ describe('feed', () => {
 
   it('limits buffered data for a stalled listener without losing entries', async () => {
     const log = new MemoryLog();
-    const feed = new Feed(log, { sequences: new Set(), keys: new Set() });
+    const feed = new Feed(log, new HiddenEntries());
     const reader = new Reader(EVERYTHING, 0);
     await reader.join(feed, log);
     for (let batch = 0; batch < 200; batch++) {
@@ -172,7 +173,7 @@ describe('feed', () => {
 
   it('batches entries committed in one event loop turn into one frame', async () => {
     const log = new MemoryLog();
-    const feed = new Feed(log, { sequences: new Set(), keys: new Set() });
+    const feed = new Feed(log, new HiddenEntries());
     const reader = new Reader(EVERYTHING, 0);
     await reader.join(feed, log);
     await turn();
@@ -186,7 +187,7 @@ describe('feed', () => {
 
   it('does not read the log for listeners that are up to date', async () => {
     const log = new MemoryLog();
-    const feed = new Feed(log, { sequences: new Set(), keys: new Set() });
+    const feed = new Feed(log, new HiddenEntries());
     log.commit([10]);
     await turn();
     const reader = new Reader(EVERYTHING, 1);
@@ -203,7 +204,7 @@ describe('feed', () => {
   it('rejects a cursor from a different log history', async () => {
     const log = new MemoryLog();
     log.commit([10, 10]);
-    const feed = new Feed(log, { sequences: new Set(), keys: new Set() });
+    const feed = new Feed(log, new HiddenEntries());
     const socket = new FakeSocket();
     for (const cursor of [
       { sequence: 3, digest: log.cursorAt(2).digest },
