@@ -112,7 +112,13 @@ export type ConnectStep = (typeof CONNECT_STEPS)[number];
 /**
  * Identifies a failure that code reacts to and that shares its error code with others. Messages are only for people.
  */
-type ErrorSubcode = 'unknown_entry' | 'outside_project' | 'invalid_value' | 'hub_not_running' | 'hub_too_old';
+type ErrorSubcode =
+  | 'unknown_entry'
+  | 'outside_project'
+  | 'invalid_value'
+  | 'hub_not_running'
+  | 'hub_too_old'
+  | 'other_remote';
 
 export interface HubErrorOptions {
   readonly subcode?: ErrorSubcode;

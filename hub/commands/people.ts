@@ -3,11 +3,16 @@
 import path from 'node:path';
 import type { Command } from 'commander';
 import { parseDuration } from '../../core/base/duration';
-import { HubError } from '../../core/base/errors';
+import { HubError, onHubError } from '../../core/base/errors';
 import { shellQuote } from '../../core/base/shell-quote';
 import { pluralize, formatUtcTime } from '../../core/base/units';
+import { findProject, getDefaultProjectName } from '../../core/client/project/project-directory';
 import { formatJsonOutput } from '../../core/machine/command-line/program';
+import { userHome } from '../../core/machine/files/platform';
 import { readSmallFileBytes } from '../../core/machine/files/regular-file';
+import { rememberAnswers } from '../../core/machine/git/answers';
+import { findRepositoryRoot } from '../../core/machine/git/repository';
+import { readRepositoryIdentity } from '../../core/machine/git/repository-identity';
 import { normalizeProjectName } from '../../core/machine/lookup/typed-names';
 import { mintToken } from '../../core/machine/mint-token';
 import { isProjectName } from '../../core/model/entry/entry';
@@ -50,13 +55,13 @@ function formatJoinPageLink(inviteCode: string): string {
 
 type InviteFlags = HubFlags<'role' | 'expires' | 'from' | 'address' | 'repository', 'agent' | 'browser' | 'input'>;
 type InviteResponse = Extract<HubResponse, { kind: 'invited' }>;
-type Machine = Extract<Request, { kind: 'join' }>['machine'];
+type InviteDetails = Pick<Extract<Request, { kind: 'person_invite' }>, 'machine' | 'checkout'>;
 
 async function requestInvitation(
   run: CommandRun<InviteFlags>,
   name: string,
   role = run.flags.role,
-  machine?: Machine,
+  details: InviteDetails = {},
 ): Promise<InviteResponse> {
   const { expires, address, repository } = run.flags;
   const project = repository === undefined ? parseRepositoryInvitee(name) : undefined;
@@ -70,7 +75,7 @@ async function requestInvitation(
 
   const valid_ms = expires === undefined ? undefined : parseDuration(expires, '--expires');
   const addresses = address?.split(',').map((item) => item.trim());
-  const options = { name, machine, role: role === undefined ? undefined : parseRole(role), valid_ms, addresses };
+  const options = { name, ...details, role: role === undefined ? undefined : parseRole(role), valid_ms, addresses };
   const browser = run.flags.browser === true ? true : undefined;
   return requestHub(run, { kind: 'person_invite', ...options, browser }, 'invited');
 }
@@ -133,7 +138,12 @@ async function inviteUser(run: CommandRun<InviteFlags>, name: string): Promise<v
 async function inviteAgent(run: CommandRun<InviteFlags>, name: string): Promise<void> {
   const { id, digest, text: getToken } = mintToken('mac');
   const machine = { id, name: 'agent', token_digest: digest };
-  const { line: inviteCode, client, agent_address, only_here } = await requestInvitation(run, name, 'reader', machine);
+  const {
+    line: inviteCode,
+    client,
+    agent_address,
+    only_here,
+  } = await requestInvitation(run, name, 'reader', { machine });
 
   const { addresses, trust } = parseInvitation(inviteCode);
   const url = `https://${agent_address ?? addresses[0] ?? ''}/mcp`;
@@ -154,6 +164,30 @@ async function inviteAgent(run: CommandRun<InviteFlags>, name: string): Promise<
   if (only_here) await warnAboutPrivateHub(run);
 }
 
+/** Returns the project or repository that the command runs in, if its default name is `project`. */
+function findFolderNamed({ io }: CommandRun<InviteFlags>, project: string): string | undefined {
+  const folders = [findProject(io.cwd, userHome(io.env))?.root, findRepositoryRoot(io.cwd), io.cwd];
+  return folders.find((folder) => folder !== undefined && getDefaultProjectName(folder) === project);
+}
+
+/** A new token revokes the project's old one, so the hub checks that the name isn't that of another repository. */
+async function requestRepositoryToken(run: CommandRun<InviteFlags>, project: string): Promise<InviteResponse> {
+  const client = repositoryClientName(project);
+  const folder = findFolderNamed(run, project);
+  if (folder === undefined) return requestInvitation(run, client);
+
+  const checkout = await readRepositoryIdentity(folder, rememberAnswers());
+  return requestInvitation(run, client, run.flags.role, { checkout }).catch(
+    onHubError((error) => {
+      throw new HubError('config', `${error.message} Its token was left alone.`, {
+        advice:
+          `\nFor this folder's project, use the name that "ctx init --share" prints here.` +
+          `\nTo replace the token of ${project}, run this command in another folder.`,
+      });
+    }, 'id_conflict'),
+  );
+}
+
 async function inviteRepository(run: CommandRun<InviteFlags>, repository: string): Promise<void> {
   const project = normalizeProjectName(repository);
   if (!isProjectName(project)) {
@@ -164,11 +198,7 @@ async function inviteRepository(run: CommandRun<InviteFlags>, repository: string
   }
 
   const addresses = run.flags.address?.split(',').map((item) => parseHubAddress(item.trim()).text);
-  const {
-    line: hubAccessString,
-    name: client,
-    only_here,
-  } = await requestInvitation(run, repositoryClientName(project));
+  const { line: hubAccessString, name: client, only_here } = await requestRepositoryToken(run, project);
   // For a repository token, the hub always returns its own addresses, so apply --address here.
   const accessString =
     addresses === undefined

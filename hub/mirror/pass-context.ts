@@ -7,6 +7,7 @@
  */
 
 import { getErrorMessage, HubError, onHubError } from '../../core/base/errors';
+import { toRemoteId } from '../../core/machine/git/repository-identity';
 import type { Membership, MirrorSettings, StoredMirror } from '../data-dir/mirror-list';
 import type { HubContext } from '../server/hub-context';
 import { createPublisherId, type MirrorAdmin } from '../server/mirror-admin';
@@ -77,7 +78,7 @@ export async function setPublisher(
   const source = { project, branch, ...(repository && { repository }), ...(folder && { folder }) };
   const mirror = { ...settings, publisher: createPublisherId() };
   await pending.add(mirror);
-  await hub.mirrorAdmin.set(source, mirror.publisher);
+  await hub.mirrorAdmin.set({ ...source, remote: toRemoteId(settings.url, folder) }, mirror.publisher);
   return mirror;
 }
 

@@ -7,6 +7,7 @@ import { HubError } from '../../core/base/errors';
 import { mintToken } from '../../core/machine/mint-token';
 import { isClientName, isProjectName } from '../../core/model/entry/entry';
 import { type ClientAccess, formatReadLimits } from '../../core/model/protocol/read-access';
+import type { RepositoryIdentity } from '../../core/model/protocol/repository-identity';
 import type { AgentInfo } from '../../core/model/protocol/responses';
 import { getPersonName, repositoryClientName } from '../../core/model/protocol/roles';
 import { executeCommand } from '../engine/log-engine';
@@ -14,6 +15,7 @@ import type { AccessChange } from '../state/commands';
 import type { ClientRecord, PersonRecord } from '../state/records';
 import { getAuditName, type Identity, type MachineIdentity } from './authenticator';
 import type { HubContext } from './hub-context';
+import { checkNameIsFree } from './project-names';
 import { checkNotRepositoryName, checkRevocation, reliesOnAdminToken } from './repository-tokens';
 
 /** An operator's daily limit of new projects, which is high enough to roll out a whole organization. */
@@ -22,6 +24,7 @@ const MAX_NEW_PROJECTS_PER_OPERATOR = 1_000;
 interface Registration {
   readonly project: string;
   readonly repository?: string | undefined;
+  readonly remote?: string | undefined;
 }
 
 function checkNames(project: string, client: string): void {
@@ -59,21 +62,6 @@ export class ClientAdmin {
     return { clients: clientInfos, agents: clients.table.people.flatMap(listAgents) };
   }
 
-  /**
-   * Revoked clients count too, because their entries and followers remain.
-   * @throws HubError `id_conflict` if other repositories have had the project's name, and this one never has
-   */
-  async checkNameIsFree({ project, repository }: Registration): Promise<void> {
-    if (repository === undefined) return;
-    const { engine } = this.context;
-    await engine.catchUp();
-
-    const records = engine.clients.list().filter((record) => record.project === project);
-    const repositories = records.map((record) => record.repository ?? record.mirror?.repository);
-    if (repositories.includes(repository) || repositories.every((other) => other === undefined)) return;
-    throw new HubError('id_conflict', `Another repository is named ${project}.`);
-  }
-
   /** Registers a client for the holder of the admin token. */
   register(registration: Registration, client: string) {
     checkNotRepositoryName(registration.project, client);
@@ -85,11 +73,21 @@ export class ClientAdmin {
       : this.createClient(clientFields, 'admin', ALWAYS_REUSE_ID);
   }
 
-  /** Creates a project's repository token, and revokes its previous one. The caller must have checked permissions. */
-  registerRepository(project: string, actor: string, machine: string | undefined) {
+  /**
+   * Creates a project's repository token, and revokes its previous one. The caller must have checked permissions.
+   * @param checkout the repository that the token is meant for, if the caller knows it
+   */
+  async registerRepository(project: string, actor: string, machine: string | undefined, checkout?: RepositoryIdentity) {
+    const { engine } = this.context;
+    if (checkout !== undefined) await checkNameIsFree(engine, project, checkout, 'by_remote');
+
+    const client = repositoryClientName(project);
+    const previous = engine.clients.list().findLast((record) => record.client === client);
+    const repository = checkout?.repository ?? previous?.repository;
+    const remote = checkout?.remote ?? previous?.remote;
     const creator = machine === undefined ? {} : { created_by: machine };
     return this.createClient(
-      { project, client: repositoryClientName(project), access: { origins: [project] }, ...creator },
+      { project, client, repository, remote, access: { origins: [project] }, ...creator },
       actor,
       ALWAYS_REUSE_ID,
     );
@@ -138,7 +136,6 @@ export class ClientAdmin {
     this.context.audit.note('revoke', { client_id: clientId, by: actor });
   }
 
-  /** Whether the affected user would still have a client awaiting approval after this grant. */
   /**
    * Stores a client.
    * @param shouldReuseId whether an existing client with the same project and client name keeps its ID and gets a new
@@ -147,6 +144,7 @@ export class ClientAdmin {
   private async createClient(
     {
       repository,
+      remote,
       ...fields
     }: Registration & Pick<ClientRecord, 'client' | 'person' | 'access' | 'is_guest' | 'created_by'>,
     actor: string,
@@ -163,11 +161,11 @@ export class ClientAdmin {
       .find((candidate) => isActive(candidate) && candidate.client === client && shouldReuseId(candidate));
     const newToken = mintToken('cli');
     const id = existingClient?.id ?? newToken.id;
-    const repositoryFields = repository === undefined ? {} : { repository };
     const record = {
       id,
       ...fields,
-      ...repositoryFields,
+      ...(repository !== undefined && { repository }),
+      ...(remote !== undefined && { remote }),
       token_digest: newToken.digest,
       created_at: new Date().toISOString(),
     };

@@ -41,12 +41,19 @@ export class MirrorAdmin {
   /**
    * Makes a new mirror the project's only publisher.
    */
-  async set({ project, ...source }: MirrorSource & { readonly project: string }, id = createPublisherId()) {
+  async set(
+    { project, remote, ...source }: MirrorSource & { readonly project: string; readonly remote?: string },
+    id = createPublisherId(),
+  ) {
     const { engine, audit } = this.context;
     await engine.catchUp();
     const previous = this.findRepositoryClient(project);
     const replaced = this.findPublisherKind(project);
-    await executeCommand(engine, { kind: 'mirror', id, project, source, at: new Date().toISOString() }, 'applied');
+    await executeCommand(
+      engine,
+      { kind: 'mirror', id, project, source, remote, at: new Date().toISOString() },
+      'applied',
+    );
     if (previous !== undefined) audit.note('revoke', { client_id: previous.id, by: 'control' });
     audit.note('mirror', { by: 'control', client_id: id, project, branch: source.branch });
     return { client_id: id, replaced };

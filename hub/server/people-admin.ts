@@ -249,7 +249,12 @@ export class PeopleAdmin {
     const { clientAdmin, getConnectionInfo } = this.deps;
     const name = repositoryClientName(project);
     const { addresses, trust } = getConnectionInfo();
-    const { token } = await clientAdmin.registerRepository(project, getAuditName(caller), getMachineName(caller));
+    const { token } = await clientAdmin.registerRepository(
+      project,
+      getAuditName(caller),
+      getMachineName(caller),
+      request.checkout,
+    );
     const accessString = formatAccessString(addresses, token, trust);
     const only_here = this.worksOnlyHere(addresses);
     return { kind: 'invited', name, role: 'writer', line: accessString, expires_at: '', only_here, adopted: [] };

@@ -22,6 +22,7 @@ import type { Feed, FeedListener } from './feed';
 import type { LastSeen } from './last-seen';
 import { createLineFilter, findLastBefore, type LineFilter } from './line-filter';
 import { getRequestCost, requirePermission } from './permissions';
+import { checkNameIsFree } from './project-names';
 import { handlePublish } from './publish';
 import type { RateLimiter } from './rate-limiter';
 import { listReadableArchivedProjects, findReadableHeldFiles } from './readable-mirrors';
@@ -432,6 +433,8 @@ export class Session {
     request: requestNumber,
     project,
     repository,
+    remote,
+    has_no_commits,
     client = '',
     client_id,
     control_token = '',
@@ -441,8 +444,9 @@ export class Session {
     const isLocal = this.peer.isLocal && auth.authenticate(`Bearer ${control_token}`)?.credential === 'control';
     if (sso?.isRequired === true && this.identity.kind === 'admin' && !isLocal)
       throw this.context.peopleAdmin.createSignInRequiredError();
-    const registration = { project, repository };
-    if (unless_taken === true) await clientAdmin.checkNameIsFree(registration);
+    const registration = { project, repository, remote };
+    if (unless_taken !== undefined)
+      await checkNameIsFree(engine, project, { repository, remote, has_no_commits }, unless_taken);
     const { clientId, token, ...otherFields } =
       this.identity.kind === 'machine'
         ? await clientAdmin.registerFrom(this.identity, registration, client_id)

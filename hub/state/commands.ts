@@ -116,6 +116,8 @@ export const commandSchema = z.discriminatedUnion('kind', [
     id: machineSchema.shape.id,
     project: projectSchema,
     source: mirrorSourceSchema,
+    /** Not in `source`, which readers get, because they could use it to confirm a guess of the address. */
+    remote: z.string().optional(),
     at: timestampSchema,
   }),
   z.object({ kind: z.literal('unmirror'), clientId: z.string(), at: timestampSchema }),

@@ -51,6 +51,7 @@ export function withMirror(table: ClientTable, command: CommandFields<'mirror'>)
     created_at: timestamp,
     access: { origins: [project] },
     mirror: source,
+    ...(command.remote !== undefined && { remote: command.remote }),
   };
 
   const isReplaced = (record: ClientRecord): boolean =>

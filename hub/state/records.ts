@@ -75,6 +75,8 @@ const storedRecordSchema = z.looseObject({
   is_guest: z.literal(true).exactOptional(),
   /** The repository identifier that the client reported. All clones of a repository have the same identifier. */
   repository: z.string().exactOptional(),
+  /** The identifier of the repository's remote, which a shallow clone has too. */
+  remote: z.string().exactOptional(),
   revoked_at: z.string().exactOptional(),
   /** The machine of the operator who created this repository token, such as `ada@laptop`. */
   created_by: clientNameSchema.exactOptional(),

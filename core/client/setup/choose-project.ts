@@ -13,6 +13,7 @@ import { isSameRepository } from '../../machine/git/remote-url';
 import { normalizeProjectName } from '../../machine/lookup/typed-names';
 import { isProjectName } from '../../model/entry/entry';
 import { toSingleLine } from '../../model/entry/untrusted-text';
+import type { NameCheck } from '../../model/protocol/repository-identity';
 import { getDefaultProjectName, type ProjectPaths } from '../project/project-directory';
 import {
   type ProjectLocation,
@@ -53,6 +54,8 @@ interface ChoiceRequest {
   readonly isSameHub: boolean;
   /** The names that the hub has rejected so far, because they belong to other repositories. */
   readonly takenNames: readonly string[];
+  /** A name that the hub has rejected only because of the remote, so it may be this repository's after all. */
+  readonly doubtfulName: string | undefined;
   readonly findUse: FindProjectUse;
   /** Lists the projects that the hub mirrors from this folder of this repository, or of a fork of it. */
   readonly listMirroredNames: () => Promise<readonly string[]>;
@@ -65,7 +68,7 @@ export interface ProjectChoice {
   /** The new content of the project file, if it should change. */
   readonly record?: ProjectRecord | undefined;
   /** Set if nothing shows that the name is this repository's on this hub, so the hub has to check it. */
-  readonly isUnconfirmed?: true;
+  readonly nameCheck?: NameCheck;
   /** What the user should know about the name. */
   readonly notice?: string | undefined;
 }
@@ -132,10 +135,10 @@ async function chooseRequestedName(
 
 /**
  * Keeps a name that the project already has, unless it is another repository's on this hub. A rewritten history looks
- * like another repository too, so only the user can tell.
+ * like another repository too, so only the user can tell. Another remote doesn't count, because repositories move.
  */
 async function keepName(name: string, { paths, takenNames }: ChoiceRequest): Promise<ProjectChoice> {
-  if (!takenNames.includes(name)) return { name, isUnconfirmed: true };
+  if (!takenNames.includes(name)) return { name, nameCheck: 'by_history' };
   const reason = `On this hub, ${name} is the name of a repository with a different history.`;
   throw new ProjectChoiceError(reason, name, await suggestProjectName(paths.root, name));
 }
@@ -155,7 +158,7 @@ async function chooseUniqueName(
     `A different repository is already named ${folderName}, so this project is named ${name}. ` +
     `To join ${folderName} instead: ctx init --share --project ${folderName}`;
   const record = (await findUse(name)) === 'unused' ? toRecord(name, location) : undefined;
-  return { name, record, notice, isUnconfirmed: true };
+  return { name, record, notice, nameCheck: 'by_remote' };
 }
 
 /** Uses the name in the project file, unless the file may have been copied from another project. */
@@ -198,17 +201,24 @@ async function chooseFolderName(request: ChoiceRequest, location: ProjectLocatio
   if (mirroredNames[0] !== undefined)
     throw new ProjectChoiceError(`The hub mirrors this repository as ${mirroredNames[0]}.`, mirroredNames[0], name);
 
+  const { doubtfulName } = request;
+  if (doubtfulName !== undefined) {
+    const reason =
+      `On this hub, ${doubtfulName} is a repository with another remote. One of the two was connected without ` +
+      "its history, so ctx can't tell whether they are related.";
+    throw new ProjectChoiceError(reason, doubtfulName, await suggestProjectName(paths.root, doubtfulName));
+  }
   if (request.takenNames.includes(name)) return chooseUniqueName(name, request, location);
 
   // Only the first clone writes the file. In any other, an untracked copy would block the pull that brings it.
-  if ((await findUse(name)) !== 'unused') return { name, isUnconfirmed: true };
+  if ((await findUse(name)) !== 'unused') return { name, nameCheck: 'by_remote' };
   const originName = getOriginName(location) ?? name;
   if (originName === name || (await findUse(originName)) === 'unused')
-    return { name, record: toRecord(name, location), isUnconfirmed: true };
+    return { name, record: toRecord(name, location), nameCheck: 'by_remote' };
   const notice =
     `This clone's origin is named ${originName}, which is a project on the hub, but its folder makes it a new project, ${name}. ` +
     `To connect to ${originName} instead: ctx init --share --project ${originName}`;
-  return { name, formerName: originName, notice, isUnconfirmed: true };
+  return { name, formerName: originName, notice, nameCheck: 'by_remote' };
 }
 
 /**

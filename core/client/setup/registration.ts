@@ -12,14 +12,15 @@ import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { pluralize } from '../../base/units';
 import type { Env } from '../../machine/files/platform';
 import { rememberAnswers } from '../../machine/git/answers';
-import { readRepositoryId } from '../../machine/git/file-history';
 import { PROJECT_FILE } from '../../machine/git/project-settings';
+import { readRepositoryIdentity } from '../../machine/git/repository-identity';
 import { defaultDataDir } from '../../machine/local-hub/default-data-dir';
 import { readHubFile } from '../../machine/local-hub/hub-file';
 import { toUserAndMachine } from '../../model/entry/entry';
 import { withSalt } from '../../model/entry/salts';
 import { isLoopbackHost, parseHubAddress } from '../../model/protocol/hub-address';
 import type { Subscription } from '../../model/protocol/read-access';
+import type { RepositoryIdentity } from '../../model/protocol/repository-identity';
 import { CERTIFICATE_AUTHORITY, splitTrust, type Trust } from '../../model/protocol/token';
 import { replaceConnection } from '../cache/cache-lifecycle';
 import { startReadMarks } from '../cache/read-marks';
@@ -190,7 +191,7 @@ function buildConnection(
 
 interface TokenRequest {
   readonly previousConnection: Connection | undefined;
-  readonly repository: string | undefined;
+  readonly identity: RepositoryIdentity;
   readonly choose: (session: HubSession, findUse: FindProjectUse) => Promise<ProjectChoice>;
 }
 
@@ -211,8 +212,10 @@ async function saveRegistration(
   else await writeConnection(paths, env, previousConnection);
 
   const notify = (message: string | undefined): void => (message === undefined ? undefined : onNotice?.(message));
-  const repository = await readRepositoryId(paths.root, askGit);
+  const identity = await readRepositoryIdentity(paths.root, askGit);
+  const { repository } = identity;
   const takenNames: string[] = [];
+  let doubtfulName: string | undefined;
   let lastChoice: ProjectChoice | undefined;
   const choose = async (session: HubSession, findUse: FindProjectUse): Promise<ProjectChoice> => {
     const listMirroredNames = async (): Promise<readonly string[]> => {
@@ -228,6 +231,7 @@ async function saveRegistration(
       connectedName: previousConnection?.project,
       isSameHub: previousConnection?.hub_id === session.hello.hub,
       takenNames,
+      doubtfulName,
       findUse,
       listMirroredNames,
     });
@@ -235,10 +239,11 @@ async function saveRegistration(
   };
 
   const issueUnderFreeName = (): Promise<IssuedToken> =>
-    issueToken({ previousConnection, repository, choose }).catch(
+    issueToken({ previousConnection, identity, choose }).catch(
       onHubError((error) => {
         if (lastChoice === undefined || takenNames.length === MAX_TAKEN_NAMES) throw error;
         takenNames.push(lastChoice.name);
+        if (error.subcode === 'other_remote') doubtfulName = lastChoice.name;
         return issueUnderFreeName();
       }, 'id_conflict'),
     );
@@ -341,7 +346,7 @@ export function registerWithAdminToken(
 ): Promise<RegistrationResult> {
   const { address, adminToken, adminTokenFile, signal, peers = [] } = registration;
   const { trust = CERTIFICATE_AUTHORITY } = splitTrust(adminToken);
-  return saveRegistration(paths, env, registration, ({ previousConnection, repository, choose }) =>
+  return saveRegistration(paths, env, registration, ({ previousConnection, identity, choose }) =>
     withSession(openSession({ address, token: adminToken, trust, signal }), async (session) => {
       if (session.hello.identity.kind !== 'admin') {
         const problem = "That is a project token, not the hub's admin token";
@@ -367,9 +372,9 @@ export function registerWithAdminToken(
       const control_token = findControlToken(registration, trust, env);
       const issuedToken = await session.register(project, {
         client: clientName,
-        repository,
+        ...identity,
         control_token,
-        unless_taken: choice.isUnconfirmed,
+        unless_taken: choice.nameCheck,
       });
       const wasRegistered = isNameTaken && fallbackName === undefined;
       return { ...issuedToken, choice, client: clientName, address, peers, trust, wasRegistered, adminTokenFile };
@@ -386,7 +391,7 @@ export function registerWithJoinedHub(
 ): Promise<RegistrationResult> {
   const { signal } = options;
   const { client, trust, addresses: peers } = hub;
-  return saveRegistration(paths, env, options, ({ previousConnection, repository, choose }) =>
+  return saveRegistration(paths, env, options, ({ previousConnection, identity, choose }) =>
     withSession(openJoinedSession(hub, { env, signal }), async (session) => {
       const choice = await choose(session, (name) =>
         // If the hub won't tell, assume that the name is taken: then ctx asks instead of trusting the project file.
@@ -397,8 +402,8 @@ export function registerWithJoinedHub(
       const previousClient = isSameProject ? { client_id: getClientId(previousConnection) } : {};
       const issuedToken = await session.register(project, {
         ...previousClient,
-        repository,
-        unless_taken: choice.isUnconfirmed,
+        ...identity,
+        unless_taken: choice.nameCheck,
       });
       return { ...issuedToken, choice, client, address: session.address, peers, trust, wasRegistered: false };
     }),

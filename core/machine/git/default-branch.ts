@@ -42,7 +42,10 @@ export const findMainRemote = async (cwd: string): Promise<string | undefined> =
  */
 export async function listMainRemoteUrls(cwd: string, askGit: AskGit = askAfresh): Promise<readonly string[]> {
   const remote = await askGit(findMainRemote, cwd);
-  if (remote === undefined) return [];
+  return remote === undefined ? [] : askGit(listUrlsOfRemote, cwd, remote);
+}
+
+async function listUrlsOfRemote(cwd: string, remote: string): Promise<readonly string[]> {
   const [writtenUrls, rewritten] = await Promise.all([
     readGitLines(cwd, ['config', '--get-all', `remote.${remote}.url`]),
     readGitLines(cwd, ['remote', 'get-url', '--', remote]),

@@ -130,6 +130,19 @@ export function isSameRepository(recorded: string, url: string): boolean {
   return isSameHost && (isWebPathOf(first.location, second.location) || isWebPathOf(second.location, first.location));
 }
 
+/**
+ * Returns the end of a remote's path, such as `acme/api`, which all of a repository's addresses have in common. Their
+ * hosts can differ, because of an SSH alias or a CI runner's internal address.
+ */
+export function getOwnerAndName(url: string): string {
+  const remote = parseRemoteUrl(url);
+  const location = remote === undefined ? resolveDots(normalizeRemoteUrl(url)) : toCanonicalLocation(remote).location;
+  const segments = location.split('/');
+  const owner = segments.at(-2) ?? '';
+  const name = segments.at(-1) ?? '';
+  return owner === '' || WEB_PREFIX.test(`${owner}/`) ? name : `${owner}/${name}`;
+}
+
 /** Whether a remote has a working tree. On another machine, only a path that ends in `/.git` shows that. */
 export function isWorkingCopyUrl(url: string, cwd: string): boolean {
   if (/[/\\]\.git[/\\]?$/.test(url)) return true;

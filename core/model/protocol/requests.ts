@@ -9,6 +9,7 @@ import {
   MAX_SYNC_IDS,
 } from '../../base/limits';
 import { ENTRY_TYPES, isEntryId, isTimestamp, FLAG_KINDS, MARK_KINDS, type META_KEYS } from '../entry/entry';
+import { nameCheckSchema, repositoryIdentitySchema } from './repository-identity';
 import { linkSchema } from './repository-link';
 import { envelopeFields, type DeepReadonly, UNKNOWN_REQUEST } from './responses';
 import { ROLES } from './roles';
@@ -184,12 +185,9 @@ const requestSchemas = [
     client_id: z.string().optional(),
     /** Proves that the admin token's holder is on the hub's machine. An address doesn't, because a tunnel can end there. */
     control_token: z.string().optional(),
-    repository: z
-      .string()
-      .regex(/^[0-9a-f]{16}$/)
-      .optional(),
+    ...repositoryIdentitySchema.shape,
     /** Fail with `id_conflict` if only other repositories have had the project's name. */
-    unless_taken: z.boolean().optional(),
+    unless_taken: nameCheckSchema.optional(),
   }),
   z.object(envelopeFields('client_list')),
   z.object({ ...envelopeFields('client_revoke'), client_id: z.string() }),
@@ -211,6 +209,8 @@ const requestSchemas = [
     machine: joiningMachineSchema.optional(),
     /** Asks for a link that signs a browser in to the web UI. */
     browser: z.literal(true).optional(),
+    /** The repository that a repository token is meant for. Fails with `id_conflict` if the name is another's. */
+    checkout: repositoryIdentitySchema.optional(),
   }),
   z.object(envelopeFields('person_list')),
   /** Returns the names that a text can mention. */

@@ -504,6 +504,8 @@ export function parseStatus(body: string): StatusInfo {
   return parseWithSchema(statusInfoSchema(), status, 'unsupported_version', "Cannot parse the hub's status");
 }
 
+const isWireSubcode = (subcode: string | undefined) => subcode === 'unknown_entry' || subcode === 'other_remote';
+
 export function toWireError<Code extends ErrorCode>(error: HubError, code: Code): WireError<Code> {
   return {
     code,
@@ -511,7 +513,7 @@ export function toWireError<Code extends ErrorCode>(error: HubError, code: Code)
     retry: error.codeInfo.retry,
     outcome: error.outcome,
     ...(error.retryAfterMs === undefined ? {} : { retry_after_ms: error.retryAfterMs }),
-    ...(error.subcode === 'unknown_entry' && { subcode: error.subcode }),
+    ...(isWireSubcode(error.subcode) && { subcode: error.subcode }),
   };
 }
 
@@ -527,7 +529,7 @@ const MAX_RETRY_AFTER_MS = DAY_MS;
 export function fromWireError(error: WireError<ErrorCode>): HubError {
   return new HubError(error.code, escapeLine(error.message.slice(0, MAX_MESSAGE_LENGTH)), {
     outcome: error.outcome,
-    ...(error.subcode === 'unknown_entry' && { subcode: error.subcode }),
+    ...(isWireSubcode(error.subcode) && { subcode: error.subcode }),
     ...(error.retry_after_ms === undefined ? {} : { retryAfterMs: Math.min(error.retry_after_ms, MAX_RETRY_AFTER_MS) }),
   });
 }

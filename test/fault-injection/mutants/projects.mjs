@@ -13,7 +13,19 @@ export const projectMutants = [
     name: 'names: two unrelated repositories become one project',
     tests: [`${CLI}/setup/projects.test.ts`],
     grep: 'its own name',
-    edits: [['ClientAdmin.checkNameIsFree', 'repositories.includes(repository)', 'true']],
+    edits: [['checkNameIsFree', "comparisons.includes('same')", 'true']],
+  },
+  {
+    name: 'names: a shallow clone joins an unrelated repository',
+    tests: [`${CLI}/setup/projects.test.ts`],
+    grep: 'by their remotes',
+    edits: [['checkNameIsFree', "comparisons.includes('other_remote')", 'false']],
+  },
+  {
+    name: "names: a subfolder replaces another project's token",
+    tests: [`${CLI}/setup/projects.test.ts`],
+    grep: 'replace the repository token',
+    edits: [['requestRepositoryToken', 'folder === undefined', 'true']],
   },
   {
     name: 'drafts: a single-branch clone shares nothing as a draft',

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { commit, edit, git } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { joined, operate } from '../../../support/people';
@@ -44,6 +45,11 @@ describe('projects (needs Git)', () => {
     return project;
   }
 
+  function commitReadme(project: CliProject): void {
+    fs.writeFileSync(path.join(project.dir, 'README.md'), project.dir);
+    commit(project);
+  }
+
   async function createProject(name: string, origin?: string): Promise<CliProject> {
     const project = createRepository(name, lena, origin);
     await run(project, 'init', '--share', '--one-file-per-type');
@@ -62,8 +68,7 @@ describe('projects (needs Git)', () => {
   it("gives a repository its own name if its folder has an unrelated repository's", async () => {
     const createNamesake = (owner: string, home: string): CliProject => {
       const project = createRepository('ledger', home, `https://git.example/${owner}/ledger.git`);
-      fs.writeFileSync(path.join(project.dir, 'README.md'), project.dir);
-      commit(project);
+      commitReadme(project);
       return project;
     };
     assert.equal(await register(createNamesake('acme', lena)), 'ledger');
@@ -85,6 +90,54 @@ describe('projects (needs Git)', () => {
     assert.equal(await register(named, '--project', 'ledger'), 'ledger');
     commit(named);
     assert.equal(await register(cloneAs(named, 'ledger')), 'ledger');
+  });
+
+  it('tells repositories apart by their remotes where a history is missing', async () => {
+    const source = createRepository('stock', lena);
+    commitReadme(source);
+    const cloneShallow = (origin: string): CliProject => {
+      const clone = projectAt(path.join(tempDir(), 'stock'), nora);
+      git(source, 'clone', '-q', '--depth', '1', pathToFileURL(source.dir).href, clone.dir);
+      git(clone, 'remote', 'set-url', 'origin', origin);
+      fs.mkdirSync(path.join(clone.dir, '.context'), { recursive: true });
+      return clone;
+    };
+    assert.equal(await register(source), 'stock');
+
+    for (const spelling of ['git@work:Acme/stock', 'http://job:token@forge:3000/gitea/acme/stock.git/'])
+      assert.equal(await register(cloneShallow(spelling)), 'stock', spelling);
+    assert.equal(await register(createRepository('stock', nora)), 'stock');
+    assert.equal(await register(createRepository('stock', nora, 'https://git.example/beta/stock')), 'beta-stock');
+    const withoutRemote = createRepository('stock', nora);
+    git(withoutRemote, 'remote', 'remove', 'origin');
+    assert.notEqual(await register(withoutRemote), 'stock');
+
+    // This could be a fork, or an unrelated repository.
+    const asked = await cloneShallow('https://git.example/gamma/stock').ctx(['init', '--share']);
+    assert.equal(asked.code, 78);
+    assert.match(asked.stderr, /another remote[^]*--project stock\n.*--project gamma-stock/);
+
+    fs.writeFileSync(source.file('project.yml'), 'name: stock\norigin: git.example/moved/stock\n');
+    commit(source);
+    assert.equal(await register(cloneShallow('https://git.example/moved/stock')), 'stock');
+  });
+
+  it("doesn't replace the repository token of another project with the folder's name", async () => {
+    const invite = (project: CliProject) =>
+      project.ctx(['hub', 'invite', '--repository', 'cart', '--data-dir', hub.dataDir]);
+    const cart = createRepository('cart', lena);
+    commitReadme(cart);
+    succeeded(await invite(cart));
+    succeeded(await invite(projectAt(tempDir(), lena)));
+
+    const monorepo = createRepository('mono', lena);
+    commitReadme(monorepo);
+    const subfolder = projectAt(path.join(monorepo.dir, 'services', 'cart'), lena);
+    fs.mkdirSync(subfolder.dir, { recursive: true });
+    assert.match((await invite(subfolder)).stderr, /Another repository is named cart\. Its token was left alone/);
+    const { lines } = await operate<{ lines: { client?: string }[] }>(hub, 'audit');
+    assert.equal(lines.filter(({ client }) => client === 'repository@@cart').length, 2);
+    succeeded(await invite(cart));
   });
 
   it('connects a clone in another folder to the same project, and records no credentials', async () => {
