@@ -14,9 +14,10 @@ import { checkPublishedEntry, normalizeContent } from '../../model/entry/entry';
 import { getEntryKind } from '../../model/entry/entry-kind';
 import { isRuleEntryId } from '../../model/entry/rule-id';
 import { toSingleLine } from '../../model/entry/untrusted-text';
-import { findSuccessorReference } from '../../model/lifecycle/references';
+import { findSuccessorReference, isSupersededBy } from '../../model/lifecycle/references';
 import { VIA_NO_FILE } from '../history/provenance';
 import { buildVersion } from '../outbox/build-version';
+import { findEntryId } from '../outbox/entry-versions';
 import { viewOutbox } from '../outbox/outbox-view';
 import { listLocalImages } from '../project/link-folder';
 import type { ProjectItem } from '../share-states/project-item';
@@ -118,7 +119,8 @@ async function addText(item: ProjectItem): Promise<ItemWithText> {
 async function addRetirements(loaded: LoadedProject, steps: readonly Step[], policy: Policy): Promise<Step[]> {
   const waitingRetirements = await planWaitingRetirements(loaded, steps);
   const recordRetirements = await planRecordRetirements(loaded, steps);
-  const plannedSteps = [...steps, ...waitingRetirements, ...recordRetirements];
+  const heldRetirements = await planHeldRetirements(loaded, steps);
+  const plannedSteps = [...steps, ...waitingRetirements, ...heldRetirements, ...recordRetirements];
   const stepsById = new Map(plannedSteps.map((step) => [step.id, step]));
 
   const replacements = await listReplacements(loaded, steps);
@@ -172,6 +174,26 @@ async function planWaitingRetirements(loaded: LoadedProject, steps: readonly Ste
     const item = await addText(candidate);
     const retirement = await planPartialChange(loaded, { item, after: item, fields: ['status'] });
     retirements.push({ ...retirement, awaitedId });
+  }
+  return retirements;
+}
+
+/** Plans the retirements that were held along with an earlier try to send these edits. */
+async function planHeldRetirements(loaded: LoadedProject, steps: readonly Step[]): Promise<Step[]> {
+  const edits = steps.filter(({ version, base }) => version !== undefined && base !== undefined);
+  if (edits.length === 0) return [];
+
+  const retirements: Step[] = [];
+  for (const { entry } of await viewOutbox(loaded.getFolder()).listRejected()) {
+    const replacement = edits.find(({ id }) => isSupersededBy(entry.content, [id]));
+    if (replacement === undefined) continue;
+    const item = await loaded.findItem(findEntryId(entry, await loaded.readVersions()));
+    if (item?.state !== 'rejected' || item.record !== undefined || steps.some(({ id }) => id === item.id)) continue;
+    if (!isSupersededBy(item.content ?? '', [replacement.id])) continue;
+
+    const after = await addText(item);
+    const retirement = await planPartialChange(loaded, { item: after, after, fields: ['status'] });
+    retirements.push({ ...retirement, awaitedId: replacement.id });
   }
   return retirements;
 }

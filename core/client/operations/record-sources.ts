@@ -9,7 +9,7 @@ import type { PublishedEntry, QueuedSource } from '../../model/entry/entry';
 import { isRuleEntryId } from '../../model/entry/rule-id';
 import { parseRecordContent } from '../../model/fields/record-content';
 import type { EntryVersion, VersionIndex } from '../outbox/entry-versions';
-import { omitSource, readSourceFile } from '../outbox/queued-source';
+import { readSourceFile } from '../outbox/queued-source';
 import { hashContentWording, hashFileWording } from '../outbox/wording-hash';
 import { SharedTexts } from '../share-states/shared-texts';
 import type { Step } from './change';
@@ -28,35 +28,56 @@ async function describeSource(loaded: LoadedProject, file: string, isWholeFile: 
   return { ...source, branch: branch ?? 'HEAD', commit };
 }
 
-/** Returns the steps' versions. One that changes only the status of shared text has no source, and is never held. */
+/** Lists the steps that change only the status of shared text. Their versions are never held. */
+async function listStatusChanges(
+  loaded: LoadedProject,
+  steps: readonly Step[],
+  index: VersionIndex,
+): Promise<Set<Step>> {
+  const lastSharedByStep = new Map<Step, EntryVersion>();
+  for (const step of steps) {
+    const lastShared = index.get(step.base?.id ?? '')?.findLast(({ sequence }) => sequence !== undefined);
+    if (lastShared !== undefined) lastSharedByStep.set(step, lastShared);
+  }
+  const texts = await SharedTexts.load(loaded.getFolder(), [...lastSharedByStep.values()]);
+
+  const statusChanges = new Set<Step>();
+  for (const [step, lastShared] of lastSharedByStep) {
+    const sharedText = texts.getContent(lastShared);
+    if (sharedText === undefined || step.version === undefined) continue;
+    if (hashContentWording(sharedText) === hashContentWording(step.version.content)) statusChanges.add(step);
+  }
+  return statusChanges;
+}
+
+/** Returns the steps' versions, each with its `queued_from`. */
 export async function listVersionsWithSources(
   loaded: LoadedProject,
   steps: readonly Step[],
   index: VersionIndex,
 ): Promise<PublishedEntry[]> {
-  const findLastShared = ({ base }: Step): EntryVersion | undefined =>
-    index.get(base?.id ?? '')?.findLast(({ sequence }) => sequence !== undefined);
-  const lastVersions = steps.map(findLastShared).filter((version) => version !== undefined);
-  const texts = await SharedTexts.load(loaded.getFolder(), lastVersions);
+  const statusChanges = await listStatusChanges(loaded, steps, index);
+  const sourcesByFile = new Map<string, QueuedSource>();
 
-  const sources = new Map<string, QueuedSource>();
+  const findSource = async (step: Step, version: PublishedEntry): Promise<QueuedSource | false> => {
+    if (statusChanges.has(step)) return false;
+    if (step.location === undefined) {
+      // A change to an entry that no file has repeats its newest text, which may still be queued.
+      const newest = index.get(step.base?.id ?? '')?.at(-1);
+      return newest?.entry?.queued_from ?? false;
+    }
+
+    const { file } = step.location;
+    const isWholeFile = isRuleEntryId(version.id) || isRecordFile(loaded, file, version);
+    const source = sourcesByFile.get(file) ?? (await describeSource(loaded, file, isWholeFile));
+    sourcesByFile.set(file, source);
+    return source;
+  };
+
   const versions: PublishedEntry[] = [];
   for (const step of steps) {
-    const { version, location } = step;
-    if (version === undefined) continue;
-    const lastShared = findLastShared(step);
-    const sharedText = lastShared && texts.getContent(lastShared);
-    const isKnown = sharedText !== undefined && hashContentWording(sharedText) === hashContentWording(version.content);
-    if (location === undefined || isKnown) {
-      // A change to an entry that no file has repeats its newest text, which may still be queued.
-      const queuedSource = isKnown ? undefined : index.get(step.base?.id ?? '')?.at(-1)?.entry?.queued_from;
-      versions.push(queuedSource === undefined ? omitSource(version) : { ...version, queued_from: queuedSource });
-      continue;
-    }
-    const isWholeFile = isRuleEntryId(version.id) || isRecordFile(loaded, location.file, version);
-    const source = sources.get(location.file) ?? (await describeSource(loaded, location.file, isWholeFile));
-    sources.set(location.file, source);
-    versions.push({ ...version, queued_from: source });
+    if (step.version === undefined) continue;
+    versions.push({ ...step.version, queued_from: await findSource(step, step.version) });
   }
   return versions;
 }

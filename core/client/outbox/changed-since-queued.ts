@@ -6,12 +6,11 @@
 import { HubError, onHubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
 import { shellCommand } from '../../base/shell-quote';
-import { hasMark, listPossibleFields } from '../../documents/records/private-pages';
+import { findPrivateFile, hasPrivateMark } from '../../documents/records/private-files';
 import { rememberAnswers } from '../../machine/git/answers';
 import { readCommittedFile } from '../../machine/git/committed-files';
 import { readCurrentBranch } from '../../machine/git/default-branch';
 import { listStashCommits, resolveRevision } from '../../machine/git/revisions';
-import { toLf } from '../../model/context-files/fields';
 import { getSharedContent } from '../../model/context-files/parse';
 import type { PublishedEntry, QueuedSource } from '../../model/entry/entry';
 import { formatDropAdvice, type RejectedResult } from '../../model/sync/outbox-batches';
@@ -40,8 +39,7 @@ export class ChangedSinceQueued {
 
   private readonly readContents = lazy(async () => {
     const entries = await readLocalEntries(this.folder.project, this.project, { skipsUnreadable: true });
-    // Making a file private takes its entries back, as deleting them does.
-    const { findPrivateFile } = await import('../../documents/records/private-files');
+    // An entry in a private file counts as deleted.
     const shareable = entries.filter(({ source }) => findPrivateFile(source) === undefined);
     return new Map(shareable.map(({ id, entry }) => [id, getSharedContent(entry)]));
   });
@@ -72,9 +70,9 @@ export class ChangedSinceQueued {
     return present !== undefined && present !== original;
   }
 
-  reject(version: PublishedEntry): RejectedResult {
+  reject(version: PublishedEntry, reason = 'It has changed in its file since it was queued'): RejectedResult {
     const id = findEntryId(version, this.index);
-    const problem = "It has changed in its file since it was queued, so the queued text wasn't sent.";
+    const problem = `${reason}, so the queued text wasn't sent.`;
     const advice = `Share it again with "${shellCommand`ctx share --id ${id}`}". ${formatDropAdvice(id)}`;
     // Either rejection is forgotten once the hub has a later text of the entry.
     const code = version.supersedes === undefined ? 'invalid' : 'id_conflict';
@@ -85,7 +83,7 @@ export class ChangedSinceQueued {
   private async isMarkedPrivate({ type }: PublishedEntry, { file, wording }: QueuedSource): Promise<boolean> {
     if (type !== 'decision' || wording === undefined || !this.hasFiles) return false;
     const text = (await readSourceFile(this.root, file)) ?? '';
-    return hasMark(listPossibleFields(file, toLf(text)), 'private');
+    return hasPrivateMark(file, text);
   }
 
   private async isStashed(version: PublishedEntry, source: QueuedSource, queued: string): Promise<boolean> {

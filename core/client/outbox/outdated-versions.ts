@@ -28,9 +28,8 @@ import { buildSuccessor } from './build-version';
 import { formatOverwriteAdvice, readVersions } from './entry-versions';
 import { rejectMergedRecords } from './merged-records';
 import { rejectOrphanedEdits } from './orphaned-edits';
-import { rejectOrphanedRetirements } from './orphaned-retirements';
 import type { Outbox } from './outbox';
-import { selectTouched } from './queued-source';
+import { lacksSource, selectTouched } from './queued-source';
 import { rebaseVersion, type ReplacedVersion } from './replace-queued';
 import { isResending } from './resend-marker';
 import { type Ledger, readLedger } from './share-ledger';
@@ -237,27 +236,48 @@ export class OutdatedVersions {
    * @throws HubError if the hub can't be read right now
    */
   async holdChanged(batch: readonly PublishedEntry[]): Promise<readonly RejectedResult[]> {
+    const rejections = await this.findChanged(batch);
+    if (rejections.length === 0) return [];
+
+    // If only the hub's response was lost, readers have the text, and the user must not be told otherwise.
+    const ids = rejections.map(({ entry }) => entry.id);
+    this.trackIds(ids);
+    await this.catchUp(ids, undefined).catch(onHubError(() => undefined, 'forbidden'));
+    return rejections.filter(({ entry }) => this.hubVersions.get(entry.id)?.content !== entry.content);
+  }
+
+  private async findChanged(batch: readonly PublishedEntry[]): Promise<RejectedResult[]> {
     const { folder } = this.outbox;
     const touchedVersions = await selectTouched(folder.project.root, batch);
-    if (touchedVersions.length === 0) return [];
+    const sourcelessVersions = await this.selectSourceless(batch);
+    if (touchedVersions.length + sourcelessVersions.length === 0) return [];
 
     const { ChangedSinceQueued } = await import('./changed-since-queued');
     const project = await readProjectName(folder.project, folder.env, () => undefined);
     const index = await readVersions(folder);
     const files = new ChangedSinceQueued(folder, project, index);
-    const changedVersions: PublishedEntry[] = [];
+    const rejections: RejectedResult[] = [];
     for (const version of touchedVersions) {
-      if (version.queued_from && (await files.isChanged(version, version.queued_from))) changedVersions.push(version);
+      const source = version.queued_from;
+      if (source && (await files.isChanged(version, source))) rejections.push(files.reject(version));
     }
-    if (changedVersions.length === 0) return [];
+    if (sourcelessVersions.length === 0) return rejections;
 
-    // If only the hub's response was lost, readers have the text, and the user must not be told otherwise.
-    const ids = changedVersions.map(({ id }) => id);
-    this.trackIds(ids);
-    await this.catchUp(ids, undefined).catch(onHubError(() => undefined, 'forbidden'));
-    const unsentVersions = changedVersions.filter(({ id, content }) => this.hubVersions.get(id)?.content !== content);
-    const retirements = rejectOrphanedRetirements(unsentVersions, await this.outbox.listPending(), index);
-    return [...unsentVersions.map((version) => files.reject(version)), ...retirements];
+    const { MissingSources } = await import('./missing-sources');
+    const missingSources = new MissingSources(folder, index, files);
+    for (const version of sourcelessVersions) {
+      const rejection = await missingSources.findRejection(version);
+      if (rejection !== undefined) rejections.push(rejection);
+    }
+    return rejections;
+  }
+
+  /** A resent version has no source either, but is never held. */
+  private async selectSourceless(batch: readonly PublishedEntry[]): Promise<PublishedEntry[]> {
+    const versions = batch.filter(lacksSource);
+    if (versions.length === 0) return [];
+    const unsentIds = new Set((await this.outbox.listUnsent()).map(({ id }) => id));
+    return versions.filter(({ id }) => unsentIds.has(id));
   }
 
   /** Whether the last check found no conflict in these entries, and the hub has received nothing else since. */

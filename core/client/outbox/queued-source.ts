@@ -4,12 +4,21 @@ import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { decodeTextFile } from '../../base/decode';
 import { sha256Hex } from '../../machine/files/sha256';
+import { isAdoptionEntry } from '../../model/entry/adoption-id';
 import type { PublishedEntry } from '../../model/entry/entry';
+import { VIA_NO_FILE } from '../history/provenance';
 
 /** Returns a version as the hub and the ledger get it. */
 export function omitSource(queuedVersion: PublishedEntry): PublishedEntry {
   const { queued_from: _, ...version } = queuedVersion;
   return version;
+}
+
+/** Whether a user queued this version from a file before the outbox recorded sources. See `missing-sources.ts`. */
+export function lacksSource(version: PublishedEntry): boolean {
+  const { tool = '', via } = version.meta ?? {};
+  const isFromFile = ['ctx', 'mcp', 'vscode'].includes(tool) && via !== VIA_NO_FILE && !isAdoptionEntry(version);
+  return isFromFile && version.queued_from === undefined;
 }
 
 /** @returns undefined if the file is missing or unreadable */
@@ -24,7 +33,7 @@ export async function selectTouched(root: string, versions: readonly PublishedEn
   const touched: PublishedEntry[] = [];
   for (const version of versions) {
     const source = version.queued_from;
-    if (source === undefined) continue;
+    if (source === undefined || source === false) continue;
     const hash = hashes.get(source.file) ?? sha256Hex((await readSourceFile(root, source.file)) ?? '');
     hashes.set(source.file, hash);
     if (hash !== source.sha256) touched.push(version);

@@ -17,6 +17,7 @@ import {
 } from '../../model/sync/outbox-batches';
 import { readSalts } from '../state/connection-file';
 import type { HubSession } from '../transport/hub-session';
+import { endBeforeRetirement, rejectOrphanedRetirements } from './orphaned-retirements';
 import type { Outbox } from './outbox';
 import { OutdatedVersions } from './outdated-versions';
 import { omitSource } from './queued-source';
@@ -99,7 +100,8 @@ async function sendNextBatch(
 
   const pendingEntries = await outbox.listPending();
   if (pendingEntries.length === 0) return undefined;
-  const batch = isSingle ? pendingEntries.slice(0, 1) : selectNextBatch(pendingEntries, session.hello.limits);
+  const candidates = isSingle ? pendingEntries.slice(0, 1) : selectNextBatch(pendingEntries, session.hello.limits);
+  const batch = await endBeforeRetirement(outbox, candidates);
   // A resend publishes again what the project has shared before, as after the hub was restored from a backup.
   const wasResending = isResending(outbox.folder);
 
@@ -112,6 +114,8 @@ async function sendNextBatch(
   let outcome: BatchOutcome = { sharedResults: [], rejectedResults: rejections, nextStep: 'continue' };
   if (rejections.length === 0 && isStillQueued) outcome = await publishBatch(session, batch, outdatedVersions);
   if (session.hello.mirrored === true) outcome = await requeueIdConflicts(outbox, outcome);
+  const retirements = await rejectOrphanedRetirements(outbox, outcome);
+  outcome = { ...outcome, rejectedResults: [...outcome.rejectedResults, ...retirements] };
   await outbox.applyBatchOutcome(outcome);
   if (wasResending && (await outbox.count()) === 0) endResend(outbox.folder);
   return outcome;

@@ -4,7 +4,7 @@ import { toLf } from '../../model/context-files/fields';
 import { getName, isDatedName, isInFolder } from './paths';
 import { hasMark, listPossibleFields, listPrivatePlaces } from './private-pages';
 
-const hasPrivateMark = (file: string, text: string): boolean =>
+export const hasPrivateMark = (file: string, text: string): boolean =>
   hasMark(listPossibleFields(file, toLf(text)), 'private');
 
 interface EntryFile {

@@ -40,8 +40,8 @@ export interface PublishedEntry {
   readonly supersedes?: string;
   /** Set when the user overrode the secret scanner's warning. The hub doesn't store this field. */
   readonly allow_secret?: true;
-  /** Set only in the outbox, if the version has text that readers don't have yet. It is never sent. */
-  readonly queued_from?: QueuedSource;
+  /** Set only in the outbox, and never sent. It is `false` if the version has no new text from a file. */
+  readonly queued_from?: QueuedSource | false;
 }
 
 /** Where a queued version's text was when it was queued. */

@@ -132,6 +132,18 @@ export const mutants = [
     edits: [['rejectOrphanedRetirements', 'return rejections;', 'return [];']],
   },
   {
+    name: 'outbox: a retirement is sent in the batch of its replacement',
+    tests: ['test/integration/cli/sharing/changed-since-queued.test.ts'],
+    grep: 'the hub rejects its replacement',
+    edits: [['endBeforeRetirement', 'return earlierVersions;', 'return batch;']],
+  },
+  {
+    name: 'outbox: a version without a source is sent as it was queued',
+    tests: ['test/integration/cli/sharing/changed-since-queued.test.ts'],
+    grep: 'without a source',
+    edits: [['lacksSource', 'version.queued_from === undefined', 'false']],
+  },
+  {
     name: "shares an entry's comments",
     tests: ['test/integration/cli/sharing/comments.test.ts'],
     edits: [['removeEntryComments', 'if (marked === content) return content;', "if (marked !== '') return content;"]],

@@ -3,6 +3,11 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { Outbox } from '../../../../core/client/outbox/outbox';
+import { omitSource } from '../../../../core/client/outbox/queued-source';
+import { projectPaths } from '../../../../core/client/project/project-directory';
+import { ensureHubFolder } from '../../../../core/client/state/hub-folder';
+import type { PublishedEntry } from '../../../../core/model/entry/entry';
 import { commit, edit, git } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { hasGit, removeTempDirs } from '../../../support/processes';
@@ -14,6 +19,8 @@ interface Row {
   readonly prepare?: (ada: CliProject, id: string) => string[];
   readonly change: (ada: CliProject, id: string) => unknown;
   readonly isHeld: boolean;
+  /** Removes `queued_from`, which the outboxes of older releases lack. */
+  readonly lacksSource?: true;
 }
 
 const ADR = 'docs/adr/0001-vendor.md';
@@ -40,7 +47,7 @@ function editDecision(ada: CliProject, id: string): string[] {
   return ['share', '--id', id];
 }
 
-const ROWS: Readonly<Record<string, Row>> = {
+const CHANGES: Readonly<Record<string, Row>> = {
   'an edit that was edited again': { change: remove, isHeld: true },
   'a new entry that was deleted by hand': {
     prepare: () => ['add', 'learning', 'Vendor', '-m', 'Ask walrus.', '--share'],
@@ -132,6 +139,35 @@ const ROWS: Readonly<Record<string, Row>> = {
   'a stashed edit': { change: (ada) => git(ada, 'stash', '-q'), isHeld: false },
 };
 
+const SOURCELESS_CHANGES = [
+  'an edit that was edited again',
+  'a new entry that was deleted by hand',
+  'a rule that was edited',
+  'an ADR that was edited',
+  'an ADR that got a comment and another status',
+  'a retirement of an entry that was then edited',
+  'an edit on a branch that was left',
+];
+const ROWS: Record<string, Row> = {
+  ...CHANGES,
+  'an unchanged rule without a source': { prepare: addRule, change: () => undefined, isHeld: false, lacksSource: true },
+  'an entry with a comment, without a source': {
+    change: (ada) => requeue(ada, (version) => ({ ...version, content: `${version.content} <!-- Really? -->` })),
+    isHeld: true,
+    lacksSource: true,
+  },
+};
+for (const [name, row] of Object.entries(CHANGES)) {
+  if (SOURCELESS_CHANGES.includes(name)) ROWS[`${name}, without a source`] = { ...row, lacksSource: true };
+}
+
+async function requeue(ada: CliProject, change: (version: PublishedEntry) => PublishedEntry): Promise<void> {
+  const outbox = new Outbox(ensureHubFolder(projectPaths(ada.dir), ada.env));
+  const versions = await outbox.listPending();
+  assert.notEqual(versions.length, 0);
+  await outbox.unqueue(versions, versions.map(change));
+}
+
 describe('a version that was queued during an outage (needs Git)', () => {
   let hub: HubProcess;
   const clones = new Map<Row, { readonly ada: CliProject; readonly id: string; readonly origin: string }>();
@@ -145,10 +181,11 @@ describe('a version that was queued during an outage (needs Git)', () => {
       clones.set(row, { ...(await createTwoClones(hub, origin)), origin });
     }
     await hub.stop();
-    for (const [{ change, prepare }, { ada, id }] of clones) {
+    for (const [{ change, prepare, lacksSource }, { ada, id }] of clones) {
       const args = (prepare ?? editDecision)(ada, id);
       const { stdout, stderr } = await ada.ctx(args);
       assert.match(stdout + stderr, /queued|pending|when the hub is reachable/i);
+      if (lacksSource) await requeue(ada, omitSource);
       await change(ada, id);
     }
     hub = await startHub({ dataDir: hub.dataDir, args: ['--port', String(hub.port)] });
@@ -208,4 +245,34 @@ describe('a version that was queued during an outage (needs Git)', () => {
     assert.equal(countRetirements(), 2);
     assert.deepEqual((await json<{ rejected: unknown[] }>(ada, 'status')).rejected, []);
   });
+
+  for (const cause of ['the hub rejects its replacement', 'the edit that replaces it is held'])
+    it(`holds a retirement if ${cause}`, async () => {
+      const isEdit = cause.includes('edit');
+      const origin = isEdit ? 'mill' : 'farm';
+      const { ada, id } = await createTwoClones(hub, origin);
+      const addition = ['add', 'decision', 'Retry', '-m', 'Ask once.', '--share'];
+      const existing = isEdit ? await json<{ id: string }>(ada, ...addition) : undefined;
+      const isRetired = (): boolean =>
+        logOf(hub).some((line) => line.origin === origin && /superseded/i.test(line.content));
+
+      await hub.stop();
+      if (existing === undefined) {
+        await ada.ctx([...addition, '--replaces', id]);
+        await requeue(ada, (version) => (version.supersedes === undefined ? { ...version, origin: 'other' } : version));
+      } else {
+        edit(ada, 'DECISIONS.md', 'Ask once.', `Ask walrus.\n\n**Replaces**: Payment timeout (${id})`);
+        await ada.ctx(['share', '--id', existing.id]);
+        edit(ada, 'DECISIONS.md', 'walrus', 'twice');
+      }
+      hub = await startHub({ dataDir: hub.dataDir, args: ['--port', String(hub.port)] });
+
+      await ada.ctx(['sync']);
+      assert.equal(isRetired(), false);
+      const [, replacementId = ''] = /Share both with "ctx share --id (\S+)"/.exec(await output(ada, 'status')) ?? [];
+      await output(ada, 'share', '--id', replacementId);
+      await output(ada, 'sync');
+      assert.equal(isRetired(), true);
+      assert.deepEqual((await json<{ rejected: unknown[] }>(ada, 'status')).rejected, []);
+    });
 });
