@@ -32,6 +32,7 @@ import { Replica } from './replica';
 import { SplitCheck } from './split-check';
 import { StalledLeaderCheck } from './stalled-leader';
 import { StateMachine } from './state-machine';
+import { TrustFile } from './trust-file';
 import { findUnconfirmedNodes } from './unconfirmed-nodes';
 
 /** The maximum time that startup waits for previously committed entries to be applied. */
@@ -61,8 +62,12 @@ export async function openRaftEngine(options: RaftEngineOptions) {
     connectEvents(parts);
     const peerServer = openPeerServer(parts);
     directory.update(machine.clusterState.members, machine.clusterState.nextId);
+    parts.trustFile.load();
     replica.start();
-    parts.commitWatch.start(() => parts.stalledLeaderCheck.run());
+    parts.commitWatch.start(() => {
+      parts.stalledLeaderCheck.run();
+      parts.trustFile.saveIfDue();
+    });
     rejectedEntries.start(() => replica.catchUp());
     await replica.waitApplied(replica.status().commit, START_TIMEOUT_MS);
     peerMonitor.start();
@@ -123,6 +128,7 @@ function buildNode(options: RaftEngineOptions, node: JoinedNode, nodeData: NodeD
   const checks = { incomingCheck, removalCheck, splitCheck, peerMonitor };
   const health = new NodeHealth({ ...components, ...checks });
   const watches = {
+    trustFile: new TrustFile(folder, freshness, config.maxAuthAgeMs),
     commitWatch: new CommitWatch(freshness, replica, peerMonitor, state.directory, crash),
     stalledLeaderCheck: new StalledLeaderCheck(replica, freshness, peerMonitor, admin, crash),
   };
@@ -229,6 +235,7 @@ async function closeNode(parts: NodeParts, peerServer: PeerServer): Promise<void
 
   parts.peerMonitor.close();
   parts.commitWatch.close();
+  parts.trustFile.save();
   await engine.drain();
   closeController.abort();
   admin.close();

@@ -39,7 +39,7 @@ export class Freshness {
   private appliedAtMs: number | undefined;
   /** The monotonic time up to which this node knows that it has missed no change to access. */
   private trustedAtMs: number;
-  /** While this is false, {@link trustedAtMs} only assumes that the node had missed nothing when it started. */
+  /** While this is false, {@link trustedAtMs} is from before the start, or only assumed. */
   private hasConfirmedAccess = false;
 
   constructor(
@@ -48,6 +48,16 @@ export class Freshness {
   ) {
     this.lastTick = { monotonicMs: monotonicNow(), runningMs: 0 };
     this.trustedAtMs = this.lastTick.monotonicMs;
+  }
+
+  /** How long ago this node last knew that it had missed no change to access. */
+  get authAgeMs(): number {
+    return this.monotonicNow() - this.trustedAtMs;
+  }
+
+  /** Continues with the {@link authAgeMs} from before a restart. Call this before any confirmation. */
+  resume(authAgeMs: number): void {
+    this.trustedAtMs = this.monotonicNow() - authAgeMs;
   }
 
   /** Call this at least once a second, and before asking what is committed. */
@@ -97,7 +107,7 @@ export class Freshness {
    * @param state what is wrong with the node, such as "has had no leader"
    */
   getTokenTrustError(state: string): HubError | undefined {
-    if (this.monotonicNow() - this.trustedAtMs <= Math.max(this.maxAuthAgeMs, MAX_LAG_MS)) return undefined;
+    if (this.authAgeMs <= Math.max(this.maxAuthAgeMs, MAX_LAG_MS)) return undefined;
     const cause =
       this.trustedAtMs === -Infinity
         ? 'has been behind since it started'

@@ -78,6 +78,12 @@ export const mutants = [
     edits: [['Freshness.tick', 'MAX_TICK_MS', 'Infinity']],
   },
   {
+    name: 'a restart gives a node that is behind a new --max-auth-age',
+    tests: ['test/integration/cluster/failure-modes.test.ts'],
+    grep: 'a node without a majority',
+    edits: [['TrustFile.load', '!fs.existsSync(this.file)', 'true']],
+  },
+  {
     name: 'guides: a node whose index is behind records its lines as kept',
     tests: ['test/fault-injection/failure-modes/mirror-node-behind.test.ts'],
     edits: [['keepGuideLines', 'isBehind || ', '']],

@@ -390,6 +390,9 @@ describe('cluster failure modes', () => {
       ready: false,
       metrics: { nodes: 3, nodes_reachable: 1 },
     });
+    await kept.hub.kill9();
+    await kept.restart();
+    await assert.rejects(openSession({ address: kept.address, token }), { message: /--max-auth-age/ });
     await Promise.all(lost.map((node) => node.restart()));
     await expectAllHealthy();
     await publishOne([kept]);
