@@ -14,7 +14,7 @@ import { Outbox } from '../../core/client/outbox/outbox';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { requireConnection, writeConnection } from '../../core/client/state/connection-file';
 import { ensureHubFolder } from '../../core/client/state/hub-folder';
-import type { StoredEntry } from '../../core/model/entry/entry';
+import type { PublishedEntry, StoredEntry } from '../../core/model/entry/entry';
 import { TEST_KEY } from './certificates';
 import { FakeHub } from './fake-hub';
 import { clone, commit, edit, git } from './git';
@@ -87,7 +87,12 @@ export class Member {
     const versions = steps.flatMap(({ version, question }) => (question === undefined ? (version ?? []) : []));
     if (versions.length === 0) return;
     const via = await describeFileProvenance(this.outbox.folder);
-    await this.outbox.add(versions.map((version) => ({ ...version, meta: { tool: 'ctx', via, ...version.meta } })));
+    const toQueued = (version: PublishedEntry): PublishedEntry => ({
+      ...version,
+      meta: { tool: 'ctx', via, ...version.meta },
+      queued_from: false,
+    });
+    await this.outbox.add(versions.map(toQueued));
   }
 
   /** Makes a change, and moves the whole outbox to the hub. */

@@ -36,9 +36,12 @@ export class MissingSources {
     this.root = folder.project.root;
   }
 
-  /** @returns undefined if the version may be sent */
-  async findRejection(version: PublishedEntry): Promise<RejectedResult | undefined> {
-    if (!this.hasNewText(version)) return undefined;
+  /**
+   * @param baseText the hub's text of the version that this one supersedes. The ledger lacks a teammate's text.
+   * @returns undefined if the version may be sent
+   */
+  async findRejection(version: PublishedEntry, baseText: string | undefined): Promise<RejectedResult | undefined> {
+    if (!this.hasNewText(version, baseText)) return undefined;
     const source = await this.guessSource(version);
     if (source !== undefined && (await this.files.isChanged(version, source))) return this.files.reject(version);
 
@@ -49,11 +52,12 @@ export class MissingSources {
   }
 
   /** Whether it has more than a new status, or the deletion of a rule. */
-  private hasNewText({ id, content }: PublishedEntry): boolean {
+  private hasNewText({ id, content }: PublishedEntry, baseText: string | undefined): boolean {
     const ruleId = getRuleEntryId(id);
     if (ruleId !== undefined && content === formatDeletedRuleEntry(ruleId)) return false;
 
-    const sharedText = this.index.get(id)?.findLast(({ sequence }) => sequence !== undefined)?.entry?.content;
+    const lastShared = this.index.get(id)?.findLast(({ sequence }) => sequence !== undefined);
+    const sharedText = baseText ?? lastShared?.entry?.content;
     const omitStatus = (text: string): string => stripFields(text, ['status', 'confirmed']);
     return sharedText === undefined || omitStatus(sharedText) !== omitStatus(content);
   }

@@ -266,7 +266,10 @@ export class OutdatedVersions {
     const { MissingSources } = await import('./missing-sources');
     const missingSources = new MissingSources(folder, index, files);
     for (const version of sourcelessVersions) {
-      const rejection = await missingSources.findRejection(version);
+      const rejection = await missingSources.findRejection(
+        version,
+        this.hubVersions.get(version.supersedes ?? '')?.content,
+      );
       if (rejection !== undefined) rejections.push(rejection);
     }
     return rejections;

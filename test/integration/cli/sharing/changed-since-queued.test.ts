@@ -246,6 +246,18 @@ describe('a version that was queued during an outage (needs Git)', () => {
     assert.deepEqual((await json<{ rejected: unknown[] }>(ada, 'status')).rejected, []);
   });
 
+  it("is sent without a source if it only retires a teammate's entry", async () => {
+    const { bob, id } = await createTwoClones(hub, 'dock');
+    await output(bob, 'sync');
+    await hub.stop();
+    await bob.ctx(['retire', id, 'Ask walrus']);
+    await requeue(bob, omitSource);
+    fs.writeFileSync(bob.file('DECISIONS.md'), '# Decisions\n');
+    hub = await startHub({ dataDir: hub.dataDir, args: ['--port', String(hub.port)] });
+    await output(bob, 'sync');
+    assert.ok(logOf(hub).some(({ origin, content }) => origin === 'dock' && content.includes('walrus')));
+  });
+
   for (const cause of ['the hub rejects its replacement', 'the edit that replaces it is held'])
     it(`holds a retirement if ${cause}`, async () => {
       const isEdit = cause.includes('edit');
