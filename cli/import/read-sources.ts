@@ -7,7 +7,7 @@ import { instructionEdit } from '../../core/client/agent-files/instruction-block
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { isImportable } from '../../core/documents/records/formats/source-locations';
 import { decodeSource } from '../../core/documents/records/formats/source-text';
-import { hasMark, listPossibleFields } from '../../core/documents/records/private-pages';
+import { hasPrivateMark } from '../../core/documents/records/private-files';
 import {
   convertSources,
   listUndatedSources,
@@ -18,7 +18,6 @@ import {
 import { readRegularFile } from '../../core/machine/files/regular-file';
 import { sha256 } from '../../core/machine/files/sha256';
 import { readFirstCommitDates } from '../../core/machine/git/file-history';
-import { toLf } from '../../core/model/context-files/fields';
 import { getCommittedPath, type SourceFile } from './source-files';
 
 async function readSource(
@@ -42,7 +41,7 @@ async function readSource(
     // The block that `ctx agent install` writes must not be imported as a project convention.
     const text = instructionEdit.remove(decodeSource(bytes)) ?? '';
     // A copy in `.context` would lose the mark, and be shared like any entry.
-    if (hasMark(listPossibleFields(file, toLf(text)), 'private'))
+    if (hasPrivateMark(file, text))
       return skip('Not imported, because its front matter marks it as private.');
     return parseSource({ source, text, isNamed }, (target) => fs.existsSync(path.join(root, target)));
   } catch (error) {

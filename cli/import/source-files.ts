@@ -101,11 +101,7 @@ async function expandPath(requestedPath: string, root: string): Promise<readonly
   const allFiles = await listFilesRecursively(requestedPath, SKIPPED_NAME);
   if (!allFiles.some(isImportable)) throw new HubError('bad_data', `${requestedPath} contains no Markdown files.`);
   const files = allFiles.filter((file) => isImportable(file) || isUnsupportedFormat(file));
-  return files.map((file) => ({
-    file: path.join(requestedPath, file),
-    isNamed: false,
-    skipReason: listPrivatePlaces(file).length > 0 ? PRIVATE_REASON : undefined,
-  }));
+  return files.map((file) => ({ file: path.join(requestedPath, file), isNamed: false }));
 }
 
 /** Finds ignored files in well-known locations, without searching large folders such as build output. */
@@ -127,6 +123,11 @@ async function findIgnoredFiles(root: string): Promise<readonly string[]> {
   return ignoredFiles;
 }
 
+interface RecordFile extends Pick<SourceFile, 'source' | 'skipReason'> {
+  /** Set for a record that isn't private. */
+  readonly isPublic?: true;
+}
+
 /**
  * Finds the decision records, in the same way as the hub's mirror of a repository. Nearby files and folders that aren't
  * records are returned too, with the reason why they are skipped.
@@ -134,7 +135,7 @@ async function findIgnoredFiles(root: string): Promise<readonly string[]> {
 async function findRecordFiles(
   root: string,
   paths: readonly string[],
-): Promise<readonly Pick<SourceFile, 'source' | 'skipReason'>[]> {
+): Promise<readonly RecordFile[]> {
   const candidatePaths = [...new Set([...paths, PROJECT_FILE])].filter(
     (file) => file !== PROJECT_FILE || fs.existsSync(path.join(root, file)),
   );
@@ -143,9 +144,9 @@ async function findRecordFiles(
     read: (files, maxBytes) => readOnDemand(files, (file) => readRecordBytes(root, file, maxBytes)),
   });
 
-  const files: Pick<SourceFile, 'source' | 'skipReason'>[] = [];
+  const files: RecordFile[] = [];
   for (const [source, { isPrivate }] of new Map(records.map((record) => [record.path, record])))
-    files.push(isPrivate ? { source, skipReason: PRIVATE_REASON } : { source });
+    files.push(isPrivate ? { source, skipReason: PRIVATE_REASON } : { source, isPublic: true });
   for (const { path: source, message, isError } of skipped) {
     if (isAgentInstructions(source)) continue;
     // A file that couldn't be read gets no skip reason, so that the import tries it again. The import follows links,
@@ -157,6 +158,23 @@ async function findRecordFiles(
     files.push({ source, skipReason: `${message} To import it, pass its path.` });
   }
   return files;
+}
+
+/**
+ * Gives the files in private folders, or with private names, a reason to be skipped. As in a mirror, `records` in
+ * `project.yml` can make such a folder public.
+ */
+async function skipPrivateFiles(root: string, files: readonly SourceFile[], askGit?: AskGit): Promise<SourceFile[]> {
+  const isInPrivatePlace = ({ file, source }: SourceFile): boolean =>
+    [source, toRelativePath(root, file)].some((name) => listPrivatePlaces(name).length > 0);
+  if (!files.some(isInPrivatePlace)) return [...files];
+
+  const records = await findRecordFiles(root, await listSearchedFiles(root, askGit));
+  const publicRecords = new Set(records.filter(({ isPublic }) => isPublic === true).map(({ source }) => source));
+  return files.map((file) => {
+    const isPrivate = isInPrivatePlace(file) && !publicRecords.has(file.source);
+    return isPrivate ? { ...file, skipReason: PRIVATE_REASON } : file;
+  });
 }
 
 /** Finds importable files in the project's well-known locations. */
@@ -230,7 +248,7 @@ export async function findImportedFiles(
     if (isInProject && (await fsp.stat(realPath)).isFile())
       foundFiles.push({ file: isImportable(realPath) ? realPath : file, source, isNamed: false });
   }
-  return foundFiles;
+  return skipPrivateFiles(root, foundFiles);
 }
 
 /**
@@ -263,5 +281,5 @@ export async function findSourceFiles(
     if (!isAlreadyInContext && !filesByPath.has(file))
       filesByPath.set(file, { file, isNamed, isIgnored, skipReason, source, willMove });
   }
-  return [...filesByPath.values()];
+  return skipPrivateFiles(paths.root, [...filesByPath.values()], askGit);
 }

@@ -6,6 +6,7 @@
 import { onHubError } from '../../core/base/errors';
 import { readSyncProgress } from '../../core/client/cache/project-cache';
 import { Catalog } from '../../core/client/catalog/catalog';
+import { describeUnreadEntryFiles } from '../../core/client/project/entry-files';
 import { type ProjectPaths, findProject, requireProject } from '../../core/client/project/project-directory';
 import {
   requireReadableProject,
@@ -34,8 +35,16 @@ export interface SyncedCatalog {
   /** Explains why entries from other projects are missing, if the cause is the project's connection. */
   readonly connectionProblem: string | undefined;
   readonly isOffline: boolean;
-  /** Tells the agent how current the entries from other projects are, or why there are none. */
+  /** Tells the agent how current the entries from other projects are, or why there are none, and which files weren't read. */
   readonly freshnessNotice: string;
+}
+
+/** Names the first file in `.context` whose entries no result has. An agent doesn't see the server's warnings. */
+async function describeUnreadFiles(paths: ProjectPaths): Promise<string> {
+  const [first, ...others] = await describeUnreadEntryFiles(paths).catch(onHubError(() => []));
+  if (first === undefined) return '';
+  const moreHint = others.length === 0 ? '' : ` "ctx doctor" names ${others.length} more.`;
+  return ` ${escapeLine(first)}${moreHint}`;
 }
 
 export class KnowledgeBase {
@@ -85,14 +94,13 @@ export class KnowledgeBase {
     const connectionProblem = await describeMissingConnection(readerPaths, env);
     const readSyncTime = async () => (await readSyncProgress(readerPaths, env).catch(onHubError(() => undefined)))?.at;
     const ageNotice = describeCacheAge(isCurrent ? new Date().toISOString() : await readSyncTime());
+    const syncNotice = failure === undefined ? ageNotice : `${ageNotice} Syncing failed: ${escapeLine(failure)}`;
 
     return {
       catalog: new Catalog({ paths, project, reader: readerPaths, cwd: directory, env, onWarning }),
       connectionProblem,
       isOffline,
-      freshnessNotice:
-        connectionProblem ??
-        (failure === undefined ? ageNotice : `${ageNotice} Syncing failed: ${escapeLine(failure)}`),
+      freshnessNotice: (connectionProblem ?? syncNotice) + (await describeUnreadFiles(paths)),
     };
   }
 

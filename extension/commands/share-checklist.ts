@@ -2,6 +2,7 @@
 
 import * as vscode from 'vscode';
 import { groupBy } from '../../core/base/group-by';
+import { describeUnreadEntryFiles } from '../../core/client/project/entry-files';
 import { getTitle } from '../../core/model/entry/entry';
 import { getKindInfo, getPreviewText } from '../../core/model/entry/entry-kind';
 import { toPlainTitle } from '../../core/model/entry/untrusted-text';
@@ -51,7 +52,8 @@ interface Checklist {
 /** Saves the project's entries first, so that the shared text is the text on the screen. */
 async function loadUnshared({ rules }: App, project: Project): ReturnType<typeof findUnsharedEntries> {
   await saveEntryFiles(project);
-  return rules.findUnshared(project);
+  const unshared = await rules.findUnshared(project);
+  return { ...unshared, conflicts: [...unshared.conflicts, ...(await describeUnreadEntryFiles(project.paths))] };
 }
 
 const listTitles = (entries: readonly UnsharedEntry[]): string =>

@@ -7,7 +7,7 @@ import { pluralize } from '../../core/base/units';
 import { getImportHistoryPath, readImportHistory } from '../../core/client/project/import-history';
 import { formatStaleSource, type StaleSource } from '../../core/integrations/import/stale-source';
 import { toStableCommand } from '../common/stable-command';
-import { showInfo, showSuccess, showWarning, watchFolder } from '../common/vscode-helpers';
+import { ENTRY_FILE_GLOBS, showInfo, showSuccess, showWarning, watchFolder } from '../common/vscode-helpers';
 import type { Project } from '../project/project';
 import type { App } from './app';
 import { importWith, offerImported } from './import-entries';
@@ -54,7 +54,7 @@ class ProjectWatcher implements vscode.Disposable {
       },
     );
     // The history changes with each import. The entries change when the user deletes one that is gone from its source.
-    this.watch(paths.contextDir, `{${path.basename(getImportHistoryPath(paths))},*.md,entries/**}`);
+    this.watch(paths.contextDir, `{${path.basename(getImportHistoryPath(paths))},${ENTRY_FILE_GLOBS}}`);
     this.schedule();
   }
 

@@ -106,6 +106,9 @@ export const CONTEXT_SELECTOR: vscode.DocumentSelector = { scheme: 'file', patte
 export const isContextFile = (document: vscode.TextDocument): boolean =>
   vscode.languages.match(CONTEXT_SELECTOR, document) > 0;
 
+/** The alternatives of a glob for the entry files in `.context`, whose names can have any letter case. */
+export const ENTRY_FILE_GLOBS = '*.[mM][dD],[eE][nN][tT][rR][iI][eE][sS]/**';
+
 /** Calls `onChange` when a matching file is created, changed or deleted. */
 export function watchFolder(dir: string, pattern: string, onChange: (uri: vscode.Uri) => unknown): vscode.Disposable {
   const watcher = vscode.workspace.createFileSystemWatcher(new vscode.RelativePattern(vscode.Uri.file(dir), pattern));

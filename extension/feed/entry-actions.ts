@@ -92,7 +92,7 @@ export function hasOtherText(
   share: SavedShare | undefined,
 ): boolean {
   const hasEarlierVersion = supersedes !== undefined;
-  const mayDifferFromFile = share !== undefined && share.state !== 'shared';
+  const mayDifferFromFile = share !== undefined && !['shared', 'local'].includes(share.state);
   if (hasEarlierVersion || mayDifferFromFile) return true;
   return stage === 'proposed' && findReplacedReferences(content).length > 0;
 }

@@ -79,6 +79,7 @@ export function awaitsShare({ shared, local, record, share }: EntryPage): boolea
   if (local === undefined || record !== undefined) return false;
   // A project that isn't connected has no share states.
   if (share === undefined) return shared === undefined;
+  if (share.privacy !== undefined) return false;
   return share.state === 'local' || share.state === 'edited';
 }
 

@@ -133,7 +133,10 @@ async function findPendingSuccessor({ reader, shared, record }: ReadEntry): Prom
 function explainText(entry: ReadEntry): string | undefined {
   const { shared, local, owner, share } = entry;
 
+  if (share?.privacy !== undefined) return toMessageText(share.privacy.explanation, 400);
+
   // The hub doesn't have the entry.
+  if (shared === undefined && entry.record?.isPrivate === true) return 'This ADR is private, so it is never shared.';
   if (shared === undefined && entry.record?.entry.stage === 'draft')
     return 'Not shared yet. Other projects get this ADR when you share or merge it.';
   if (shared === undefined) {

@@ -19,6 +19,7 @@ import {
 } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { getLocalId } from '../../core/client/project/local-entries';
+import { findPrivateFile } from '../../core/documents/records/private-files';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { FOOTER_NOTICE } from '../../core/model/context-files/entry-bounds';
 import { joinSections } from '../../core/model/context-files/join-sections';
@@ -206,6 +207,7 @@ const findEntryAt = ({ entries }: ContextDocument, offset: number): ContextEntry
 /** Puts Share in the lightbulb menu. Only the extension has this command. */
 export function getShareActions(textDocument: TextDocument, document: ContextDocument, range: Range): CodeAction[] {
   if (findEntryAt(document, textDocument.offsetAt(range.start)) === undefined) return [];
+  if (findPrivateFile({ file: textDocument.uri, text: textDocument.getText() }) !== undefined) return [];
   const title = 'Share This Entry';
   const location = { uri: textDocument.uri, offset: textDocument.offsetAt(range.start) };
   return [{ title, kind: CodeActionKind.QuickFix, command: { title, command: SHARE_COMMAND, arguments: [location] } }];
@@ -300,7 +302,7 @@ export function getCodeLenses(
     const range = toRange(textDocument, { start: entry.span.start, end: entry.span.start });
     const sha256 = sha256Hex(getSharedContent(entry));
     const hasSections = (tails.get(entry)?.sections.length ?? 0) > 0;
-    if (hasSections && getCurrentState(share, sha256) === 'shared')
+    if (hasSections && share?.privacy === undefined && getCurrentState(share, sha256) === 'shared')
       return { range, command: { ...shareCommand, title: 'Share again · a section is left out' } };
     const commands = buildLensCommands(shares, share, sha256, shareCommand);
     return commands.map((command) => ({ range, command }));

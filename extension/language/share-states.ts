@@ -29,6 +29,8 @@ export interface SavedShare {
   readonly label?: string | undefined;
   readonly newerVersion?: Omit<NewerVersion, 'content'> | undefined;
   readonly rejection?: string | undefined;
+  /** Set if its file is private, so that it can't be shared. */
+  readonly privacy?: { readonly isExposed: boolean; readonly explanation: string } | undefined;
 }
 
 /** By the ID in the file. */
@@ -108,6 +110,11 @@ export function buildLensCommands(
   sha256: string,
   shareCommand: Pick<LensCommand, 'command' | 'arguments'>,
 ): LensCommand[] {
+  if (share?.privacy !== undefined) {
+    const { isExposed, explanation } = share.privacy;
+    return [{ title: isExposed ? 'Private · readers still have it' : 'Private', tooltip: explanation, command: '' }];
+  }
+
   const state = getCurrentState(share, sha256);
   const title = lensTitle(share, sha256);
   const tooltip = share === undefined ? title : describeShare(share, state);

@@ -39,6 +39,7 @@ import { queueNotification } from '../common/notification-queue';
 import {
   createAction,
   DISMISS_ACTION,
+  ENTRY_FILE_GLOBS,
   type MessageAction,
   showInfo,
   showWarning,
@@ -138,7 +139,7 @@ export class OpenProject {
 
     this.watchers = [
       this.recordWatcher,
-      watchFolder(paths.contextDir, '{*.md,entries/**,rules/**/*.md}', () => this.refresh()),
+      watchFolder(paths.contextDir, `{${ENTRY_FILE_GLOBS},rules/**/*.md}`, () => this.refresh()),
       watchFolder(paths.hubDir, '*/connection.jsonl', () => this.refresh()),
       watchFolder(paths.hubDir, '*/{outbox,shared,rejected}.jsonl', () => this.refreshShares()),
       // A commit, a fetch or a deleted branch can change an entry's state without changing its file.

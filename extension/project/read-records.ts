@@ -23,6 +23,7 @@ export interface ProjectRecord {
   /** The folder or log that it is listed under. */
   readonly folder: string;
   readonly actions: readonly RecordAction[];
+  readonly isPrivate?: true | undefined;
   /** The record that replaces it in this checkout, but not yet for the team. */
   readonly unmergedSuccessor?: EntryView | undefined;
 }
@@ -76,7 +77,7 @@ function listActions(entry: EntryView, file: DecisionRecord, unmergedSuccessor: 
   const actions =
     unmergedSuccessor === undefined ? listStatusActions(file).filter((action) => isPossible(action, entry)) : [];
   // An archived project merges nothing, so a shared record would stay a draft.
-  if (isUnshared && archived !== true) actions.unshift('share');
+  if (isUnshared && archived !== true && file.isPrivate !== true) actions.unshift('share');
   return actions;
 }
 
@@ -105,7 +106,7 @@ export async function readProjectRecords(catalog: Catalog): Promise<ProjectRecor
     const isSuccessor = (other: EntryView) => file?.replacedBy.some((successor) => successor.path === other.path);
     const unmergedSuccessor = entry.source === 'record' ? undefined : unmerged.find(isSuccessor);
     const actions = file === undefined ? [] : listActions(entry, file, unmergedSuccessor);
-    all.push({ entry, path, folder, actions, unmergedSuccessor });
+    all.push({ entry, path, folder, actions, isPrivate: file?.isPrivate, unmergedSuccessor });
   }
 
   // Sort by label instead of path, so that a record keeps its position after it has moved to a subfolder such as

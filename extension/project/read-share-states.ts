@@ -2,7 +2,7 @@
 
 import { Catalog } from '../../core/client/catalog/catalog';
 import { viewOutbox } from '../../core/client/outbox/outbox-view';
-import type { ProjectItem } from '../../core/client/share-states/project-item';
+import { describePrivate, isExposed, isPrivate, type ProjectItem } from '../../core/client/share-states/project-item';
 import { readProjectName } from '../../core/client/state/connection-file';
 import type { HubFolder } from '../../core/client/state/hub-folder';
 import { sha256Hex } from '../../core/machine/files/sha256';
@@ -12,7 +12,7 @@ import type { SavedShare, SavedShares } from '../language/share-states';
 
 export interface Shares {
   readonly pending: number;
-  /** Leaves out the entries that are only local. */
+  /** Leaves out the entries that are only local, unless they are private. */
   readonly states: SavedShares;
   /** Maps the ID of each version to the ID that its entry has in the files. */
   readonly fileIds: ReadonlyMap<string, string>;
@@ -30,7 +30,8 @@ function describeVersions(versions: ProjectItem['versions']): Pick<SavedShare, '
   };
 }
 
-function toSavedShare({ type, state, content = '', versions, newerVersion, rejection }: ProjectItem): SavedShare {
+function toSavedShare(item: ProjectItem): SavedShare {
+  const { type, state, content = '', versions, newerVersion, rejection } = item;
   const { content: _content, ...version } = newerVersion ?? { id: '' };
   return {
     type,
@@ -40,13 +41,14 @@ function toSavedShare({ type, state, content = '', versions, newerVersion, rejec
     label: versions.length === 0 ? undefined : describeRecord({ type, content })?.label,
     newerVersion: newerVersion && version,
     rejection,
+    ...(isPrivate(item) && { privacy: { isExposed: isExposed(item), explanation: describePrivate(item) } }),
   };
 }
 
 export const toSavedShares = (items: readonly ProjectItem[]): SavedShares =>
   Object.fromEntries(
     items
-      .filter(({ state, content }) => state !== 'local' && content !== undefined)
+      .filter((item) => (item.state !== 'local' || isPrivate(item)) && item.content !== undefined)
       .map((item) => [item.id, toSavedShare(item)]),
   );
 

@@ -3,6 +3,7 @@
  * no side effects.
  */
 
+import { shellCommand } from '../../core/base/shell-quote';
 import { HELD_LABELS } from '../../core/model/entry/held-files';
 import type { ShareState } from '../../core/model/entry/share-state';
 import { getStateLabel, type LifecycleFields } from '../../core/model/entry/stage';
@@ -26,9 +27,17 @@ const UNSENT_TEXTS: Readonly<Partial<Record<ShareState, string>>> = {
   retracted: 'Retracted',
 };
 
+function describePrivateRecord({ entry }: ProjectRecord): string {
+  if (entry.source === 'record' || entry.share_state === 'retracted') return 'Private';
+  if (entry.mirrored === true) return 'Private · readers have it until this is merged';
+  return `Private · readers have it until you run: ${shellCommand`ctx retract ${entry.id}`}`;
+}
+
 /** @param shared the record as other projects get it */
 export function describeRecordState(record: ProjectRecord, shared: LifecycleFields = record.entry): RecordState {
   const { entry, actions, unmergedSuccessor: successor } = record;
+  if (record.isPrivate === true) return { text: describePrivateRecord(record) };
+
   const { draft, proposed, mirrored, merged } = shared;
   const action = actions.find((name) => name === 'share');
   const published = (mirrored ?? merged) ? 'Merged' : 'Shared';

@@ -37,7 +37,8 @@ export async function readShareStates(
     const chain = versions.get(id) ?? [];
     // Entries with the same ID stay together, in the order of the files.
     const isOnlyCopy = copiesById.get(id)?.length === 1;
-    if (isOnlyCopy && isSettled(entry, chain)) settledEntries.push({ id, type, sha256, label, versions: chain });
+    const isPublic = entry.privateFile === undefined;
+    if (isOnlyCopy && isPublic && isSettled(entry, chain)) settledEntries.push({ id, type, sha256, label, versions: chain });
     else otherEntries.push(entry);
   }
 

@@ -11,6 +11,7 @@ import type { ParsedEntries, ParsedEntry } from '../../documents/records/formats
 import { createLinkResolver, type LinkResolver } from '../../documents/records/formats/rewrite-links';
 import { deriveRecordId } from '../../documents/records/identity';
 import { getFileNumber, getLogNumber, type RecordNumber } from '../../documents/records/number';
+import { hasMark, listPossibleFields } from '../../documents/records/private-pages';
 import { findClaims, type ReplacementClaim } from '../../documents/records/replacement-claims';
 import { checkInputStructure, cleanInput } from '../../model/context-files/entry-input';
 import { toLf } from '../../model/context-files/fields';
@@ -24,7 +25,7 @@ import type { ImportedForms } from '../../stored-forms/imported-forms';
 import { toLegacyInput } from '../../stored-forms/legacy-input';
 import { addHeadingContext } from './guideline-headings';
 import { parseImportFile } from './parse-file';
-import { copyRecord } from './record-copies';
+import { copyRecord, proposeDraft } from './record-copies';
 
 export interface SkippedSource {
   readonly source: string;
@@ -157,15 +158,17 @@ function parseEntries(sourceText: SourceText, exists: (file: string) => boolean,
 
     const links = createLinkResolver(source, text, exists);
     const convert = (entry: ParsedEntry): SourceEntry => ({ source, sourceText: text, ...rewriteEntry(entry, links) });
+    // The frozen reader, which keeps comments, knows no drafts.
+    const isDraft = !keepsComments && hasMark(listPossibleFields(source, visibleText), 'draft');
     return parsedFile.entries.map((entry) => {
-      const converted = convert(entry);
+      const converted = convert(isDraft ? proposeDraft(entry) : entry);
       reportUnknownStatus(entry, converted, report);
 
       const facts = adrFile?.facts;
       if (facts === undefined) return converted;
 
       // A project may have a copy that was made from the text alone. Keep that reading too, to recognize the copy.
-      const isSame = JSON.stringify([entry]) === JSON.stringify(plainFile.entries);
+      const isSame = !isDraft && JSON.stringify([entry]) === JSON.stringify(plainFile.entries);
       const plainEntries = isSame ? [] : plainFile.entries.map(convert);
       const earlierEntries = plainEntries.map((plain) =>
         plain.entry.key === '' ? { ...plain, number: facts.number } : plain,

@@ -18,18 +18,18 @@ import { renderField } from '../../model/fields/labels';
 import { removeStatusMenus } from '../../model/fields/status-menu';
 import { parseImportFile } from './parse-file';
 
+function getCopyStage({ title, body = '', fields }: ParsedEntry): RecordFacts['stage'] {
+  const fieldTexts = Object.entries(fields).map(([name, value]) => renderField(name, value));
+  return getDeclaredStage({ content: [title, body, ...fieldTexts].filter(Boolean).join('\n\n') });
+}
+
 /**
  * Sets the copy's status to the record's, if the copy would otherwise get another stage. The misleading status is kept
  * as "status notes".
  */
-function correctStatus(
-  { title, body = '', fields }: ParsedEntry,
-  { stage, status }: RecordFacts,
-): ParsedEntry['fields'] {
-  const content = [title, body, ...Object.entries(fields).map(([name, value]) => renderField(name, value))]
-    .filter(Boolean)
-    .join('\n\n');
-  if (getDeclaredStage({ content }) === stage) return fields;
+function correctStatus(entry: ParsedEntry, { stage, status }: Pick<RecordFacts, 'stage' | 'status'>): ParsedEntry['fields'] {
+  const { fields } = entry;
+  if (getCopyStage(entry) === stage) return fields;
   const { status: oldStatus, ...otherFields } = fields;
   const isUnchosen = oldStatus !== undefined && removeStatusMenus(oldStatus) !== oldStatus;
   return {
@@ -37,6 +37,12 @@ function correctStatus(
     ...(oldStatus !== undefined && { 'status notes': oldStatus }),
     ...otherFields,
   };
+}
+
+/** Makes a decision from a file with `draft: true` a proposal, unless it is obsolete. A mirror does the same. */
+export function proposeDraft(entry: ParsedEntry): ParsedEntry {
+  if (entry.type !== 'decision' || entry.isContextFormat === true || getCopyStage(entry) !== 'current') return entry;
+  return { ...entry, fields: correctStatus(entry, { stage: 'proposed', status: 'Draft' }) };
 }
 
 /** Closes unclosed code blocks, which would swallow the entries below them in a `.context` file. */

@@ -28,6 +28,12 @@ export const projectMutants = [
     edits: [['requestRepositoryToken', 'folder === undefined', 'true']],
   },
   {
+    name: 'import: a named file in a private folder is imported',
+    tests: [`${CLI}/sharing/private-files.test.ts`],
+    grep: 'imports no named file',
+    edits: [['skipPrivateFiles', '!files.some(isInPrivatePlace)', 'true']],
+  },
+  {
     name: 'drafts: a single-branch clone shares nothing as a draft',
     tests: [`${CLI}/branches/draft-endings.test.ts`],
     grep: 'single-branch clone',

@@ -3,6 +3,9 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { projectPaths } from '../../../../core/client/project/project-directory';
+import { ensureHubFolder } from '../../../../core/client/state/hub-folder';
+import { readShares } from '../../../../extension/project/read-share-states';
 import { commit } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { removeTempDirs } from '../../../support/processes';
@@ -36,6 +39,16 @@ story('private files in a project without a mirror', () => {
   async function readOutput(...args: readonly string[]): Promise<string> {
     const { stdout, stderr } = succeeded(await shop.run(...args));
     return stdout + stderr;
+  }
+  /** Returns what the editor knows about each private entry. */
+  async function listLenses(): Promise<Record<string, unknown>> {
+    const { states } = await readShares(ensureHubFolder(projectPaths(shop.cwd), shop.env));
+    const lenses: Record<string, unknown> = {};
+    for (const [id, share] of Object.entries(states)) {
+      const { isExposed, explanation = '' } = share?.privacy ?? {};
+      lenses[id] = { isExposed, hasCommand: explanation.includes(`ctx retract ${id}`) };
+    }
+    return lenses;
   }
 
   before(async () => {
@@ -86,6 +99,9 @@ story('private files in a project without a mirror', () => {
         assert.doesNotMatch(output, /share --changed/);
       }
     }
+    const lenses = await listLenses();
+    for (const id of ['cfo', 'sale']) assert.deepEqual(lenses[id], { isExposed: false, hasCommand: false });
+    assert.deepEqual(lenses['pay'], { isExposed: true, hasCommand: true });
     assert.doesNotMatch((await shop.run('review')).stdout, /share --changed/);
     assert.deepEqual(await listShared(), shared);
 
@@ -122,5 +138,20 @@ story('private files in a project without a mirror', () => {
     await shop.print('share', '--merged');
     assert.ok((await listShared()).includes('About rent: obsolete'));
     assert.doesNotMatch(JSON.stringify(logOf(hub)), /walrus/);
+  });
+
+  it('imports no named file in a private folder, and imports a draft as a proposal', async () => {
+    write('notes/private/0001-sale.md', formatAdr('Sell Oslo'));
+    write('notes/personal.md', formatAdr('Leave Oslo'));
+    write('notes/0002-move.md', `---\ndraft: true\n---\n${formatAdr('Move to Oslo')}`);
+    for (const name of ['notes/private/0001-sale.md', 'notes/private', 'notes/personal.md']) {
+      const { stdout, stderr } = await shop.run('import', '--yes', name);
+      assert.match(stdout + stderr, /Not imported, because it is private/, name);
+    }
+    await shop.print('import', '--yes', 'notes/0002-move.md');
+
+    const { entries } = await shop.json<{ entries: { title: string; stage: string }[] }>('list', '--local', '--all');
+    const imported = entries.filter(({ title }) => title.includes('Oslo'));
+    assert.deepEqual(imported.map(({ title, stage }) => `${title}: ${stage}`), ['Move to Oslo: proposed']);
   });
 });

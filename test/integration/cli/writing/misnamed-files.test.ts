@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { startAgent } from '../../../support/agent-client';
 import { useDraftTeam } from '../../../support/draft-team';
 import { commit, edit, git } from '../../../support/git';
 import type { CliProject } from '../../../support/projects';
@@ -117,5 +118,9 @@ describe('misnamed entry files (needs Git)', () => {
       const names = (stdout + stderr).replaceAll('\\', '/').match(/(?<=\.context\/)\S+(?= is not read)/g);
       assert.deepEqual(names?.sort(), Object.keys(strayFiles).sort(), args.join(' '));
     }
+
+    const agent = await startAgent(ada);
+    const result = await agent.call('search_team_knowledge', { query: 'walruses' }).finally(agent.close);
+    assert.match(result, /is not read.*"ctx doctor" names 9 more/);
   });
 });

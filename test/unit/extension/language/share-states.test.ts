@@ -29,6 +29,12 @@ describe('the lenses above a local entry', () => {
     ]);
   });
 
+  it("don't offer to share a private entry", () => {
+    const toPrivate = (isExposed: boolean): SavedShare => saved('edited', { privacy: { isExposed, explanation: '' } });
+    assert.deepEqual(lenses(toPrivate(false)), ['Private']);
+    assert.deepEqual(lenses(toPrivate(true)), ['Private · readers still have it']);
+  });
+
   it('offer to share only text that would not overwrite or repeat anything', () => {
     assert.deepEqual(lenses(undefined), ['Share → share']);
     assert.deepEqual(lenses(saved('shared')), ['Shared as #12']);
