@@ -41,8 +41,7 @@ async function readSource(
     // The block that `ctx agent install` writes must not be imported as a project convention.
     const text = instructionEdit.remove(decodeSource(bytes)) ?? '';
     // A copy in `.context` would lose the mark, and be shared like any entry.
-    if (hasPrivateMark(file, text))
-      return skip('Not imported, because its front matter marks it as private.');
+    if (hasPrivateMark(file, text)) return skip('Not imported, because its front matter marks it as private.');
     return parseSource({ source, text, isNamed }, (target) => fs.existsSync(path.join(root, target)));
   } catch (error) {
     return skip(getErrorMessage(error), true);

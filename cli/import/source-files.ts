@@ -132,10 +132,7 @@ interface RecordFile extends Pick<SourceFile, 'source' | 'skipReason'> {
  * Finds the decision records, in the same way as the hub's mirror of a repository. Nearby files and folders that aren't
  * records are returned too, with the reason why they are skipped.
  */
-async function findRecordFiles(
-  root: string,
-  paths: readonly string[],
-): Promise<readonly RecordFile[]> {
+async function findRecordFiles(root: string, paths: readonly string[]): Promise<readonly RecordFile[]> {
   const candidatePaths = [...new Set([...paths, PROJECT_FILE])].filter(
     (file) => file !== PROJECT_FILE || fs.existsSync(path.join(root, file)),
   );

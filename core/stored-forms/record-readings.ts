@@ -30,8 +30,9 @@ export interface FormerFacts<StatusFacts = Status, Result = object> {
 /** Returns the facts as 0.12.0 read them. */
 export function undoMenuRemoval<Facts extends FormerFacts>(facts: Facts): Facts {
   const { statusWithMenus: former } = facts;
+  if (former === undefined) return facts;
   // The cache drops keys whose value is undefined, so spreading `former` alone could leave today's status in place.
-  return former === undefined ? facts : { ...facts, ...former, status: former.status };
+  return { ...facts, ...former, status: former.status };
 }
 
 /** The facts that a comment in the front matter could get into. */
@@ -57,7 +58,8 @@ interface FolderFacts extends FormerFacts {
 /** Turns the facts of 0.11.0 into those of 0.9.0. */
 function undoLimits<Facts extends FolderFacts>(facts: Facts): Facts {
   const { statusWithoutLimits: former } = facts;
-  return former === undefined ? facts : { ...facts, ...former, status: former.status };
+  if (former === undefined) return facts;
+  return { ...facts, ...former, status: former.status };
 }
 
 /** Turns the facts of 0.9.0 into those of 0.8.0, which put a label's series first, and read dates as day first. */
@@ -109,7 +111,8 @@ export function addFormerReadings<Facts extends FolderFacts, Result extends Corr
   const withMenus = facts.map(undoMenuRemoval);
   const withoutLimits = withMenus.map(undoLimits);
   const hasMenus = facts.some(({ statusWithMenus }) => statusWithMenus !== undefined);
-  const inVersion12 = hasMenus ? listDifferences(withMenus.map(steps.archiveIfHistoric), true) : [];
+  let inVersion12: CorrectedRecord[] = [];
+  if (hasMenus) inVersion12 = listDifferences(withMenus.map(steps.archiveIfHistoric), true);
   const inVersion11 = listDifferences(withMenus);
   const inVersion9 = listDifferences(withoutLimits);
   const inVersion8 = listDifferences(withoutLimits.map(undoCorrections));

@@ -155,7 +155,7 @@ export class HubService {
     const status = await readLocalStatus(hub).catch(() => undefined); // The hub may have just stopped.
     const alerts = status?.troubles ?? [];
 
-    // Whoever else has started the hub may have given it variables that the editor lacks.
+    // A hub that was started outside the editor may have environment variables that the editor lacks.
     const isOwn = readStartedHub(ctxHome(process.env))?.nonce === hub.nonce;
     if (isOwn && this.canAutoStart && alerts.some(({ name }) => name === 'node_deleted'))
       return this.restartOnNewNode();

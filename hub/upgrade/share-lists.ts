@@ -61,10 +61,12 @@ async function readMirrorChanges(state: SharedState) {
   const rewound = new Set<string>();
   for (const { publisher, position, paused } of file)
     if (!paused && !(await state.engine.hasCursor(position))) rewound.add(publisher);
+  const pauseIfRewound = (mirror: StoredMirror): StoredMirror =>
+    rewound.has(mirror.publisher) ? pauseMirror(mirror) : mirror;
 
   return (shared: readonly StoredMirror[]): readonly StoredMirror[] => {
-    const merged = isChanged ? mergeMirrors(state, shared, file) : completeMirrors(shared, file);
-    return merged.map((mirror) => (rewound.has(mirror.publisher) ? pauseMirror(mirror) : mirror));
+    if (isChanged) return mergeMirrors(state, shared, file).map(pauseIfRewound);
+    return completeMirrors(shared, file).map(pauseIfRewound);
   };
 }
 

@@ -81,7 +81,7 @@ story('recorded rules with many kinds of check', () => {
     }
   });
 
-  it('are pinned again in one block each, which is no edit even if the source is offline', async () => {
+  it('are pinned again in one block each, which does not count as an edit even if the source is offline', async () => {
     const shop = recording.openProject('dan', 'shop');
     fs.rmSync(shop.file('followed/platform.md'));
     await run(shop, 'rules', 'update');

@@ -229,17 +229,19 @@ async function applyUpdate<T>(
   });
 }
 
-/** Returns where this project writes new entries of a type. */
-export async function getLayout(
-  paths: ProjectPaths,
-  type: EntryType,
-): Promise<Pick<AddInputsOptions, 'getNewFile' | 'template'>> {
-  const isPerEntry = usesOneFilePerEntry(paths) || (await startsWithOneFilePerEntry(paths));
+type Layout = Pick<AddInputsOptions, 'getNewFile' | 'template'>;
+
+/** @param startsPerEntry the result of {@link startsWithOneFilePerEntry} */
+function toLayout(paths: ProjectPaths, type: EntryType, startsPerEntry: boolean): Layout {
+  if (startsPerEntry || usesOneFilePerEntry(paths))
+    return { getNewFile: (input) => getNewEntryFile(paths, input), template: '' };
   const mainFile = findMainFile(paths, type);
-  return isPerEntry
-    ? { getNewFile: (input) => getNewEntryFile(paths, input), template: '' }
-    : { getNewFile: () => mainFile, template: getFileTemplate(type) };
+  return { getNewFile: () => mainFile, template: getFileTemplate(type) };
 }
+
+/** Returns where this project writes new entries of a type. */
+export const getLayout = async (paths: ProjectPaths, type: EntryType): Promise<Layout> =>
+  toLayout(paths, type, await startsWithOneFilePerEntry(paths));
 
 export interface AddEntriesOptions extends UpdateFileOptions {
   /** Treat an entry with the same content as a duplicate, even if its ID differs. */
@@ -260,10 +262,10 @@ export async function addEntries(
 ): Promise<readonly AddOutcome[]> {
   const { matchContent = false, mayReplace } = options;
   // A project has no layout yet if it is mirrored, or if connecting or following rules has created it.
-  const isFirstEntry = options.dryRun !== true && inputs.length > 0 && (await startsWithOneFilePerEntry(paths));
-  if (isFirstEntry) await createContextFiles(paths);
+  const startsPerEntry = await startsWithOneFilePerEntry(paths);
+  if (startsPerEntry && options.dryRun !== true && inputs.length > 0) await createLayout(paths, true);
 
-  const layout = await getLayout(paths, type);
+  const layout = toLayout(paths, type, startsPerEntry);
   const addOutcomes = await updateContextFiles(paths, type, options, (files) => {
     const addOptions = { type, matchContent, mayReplace, toOtherForm: toLegacyInput, ...layout };
     const { changes, outcomes } = addInputs(files, inputs, addOptions);
@@ -344,12 +346,14 @@ export async function createContextFiles(
   paths: ProjectPaths,
   { oneFilePerType = false } = {},
 ): Promise<readonly string[]> {
+  return createLayout(paths, !oneFilePerType && (await startsWithOneFilePerEntry(paths)));
+}
+
+async function createLayout(paths: ProjectPaths, startsPerEntry: boolean): Promise<readonly string[]> {
   const createdFiles: string[] = [];
   await requireCheckedOut(paths.contextDir);
   await createHubDir(paths);
-
-  const isPerEntry = !oneFilePerType && (await startsWithOneFilePerEntry(paths));
-  if (isPerEntry) createdFiles.push(...(await enableOneFilePerEntry(paths)));
+  if (startsPerEntry) createdFiles.push(...(await enableOneFilePerEntry(paths)));
 
   const needsTemplates = !usesOneFilePerEntry(paths) || hasMainFiles(paths);
   for (const type of needsTemplates ? ENTRY_TYPES : []) {

@@ -18,20 +18,11 @@ import { extractCodeNames, findMissingFiles, TEXT_FILE_PATTERN } from '../../rea
 import { findBestLine } from '../../reading/search/snippet';
 import type { EntryView } from '../../reading/view/entry-view';
 import type { Catalog } from '../catalog/catalog';
-import { isPrivate } from '../share-states/project-item';
 import { readReviewDates } from './review-dates';
 import { GENERATED_FILES, keepUnchangedEntries } from './unchanged-entries';
 
 /** Ignores Git errors. Without Git, the checks that rely on history are skipped, but the other checks still run. */
 const ignoreGitError = <T>(gitQuery: Promise<T>): Promise<T | undefined> => gitQuery.catch(onHubError(() => undefined));
-
-/** An edit in a private file can't be shared, so it is no reason for a review. */
-async function omitPrivateEdits(catalog: Catalog, entries: readonly EntryView[]): Promise<readonly EntryView[]> {
-  if (!entries.some((entry) => entry.share_state === 'edited')) return entries;
-  const { items } = await catalog.listShareStates();
-  const privateIds = new Set(items.filter(isPrivate).map(({ id }) => id));
-  return entries.map((entry) => (privateIds.has(entry.id) ? { ...entry, share_state: 'shared' } : entry));
-}
 
 /**
  * Finds local entries that need review.
@@ -59,7 +50,7 @@ export async function reviewProject(
       ? undefined
       : await ignoreGitError(readFileHistory(paths.root, [`--since=${earliestDay}T00:00:00`, 'HEAD']));
 
-  return computeFindings(includesShareStates ? await omitPrivateEdits(catalog, localEntries) : localEntries, {
+  return computeFindings(localEntries, {
     history,
     getConfirmedMs: getReviewTimeMs,
     getReplacements: ({ replacements }) =>

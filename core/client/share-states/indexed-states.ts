@@ -38,7 +38,8 @@ export async function readShareStates(
     // Entries with the same ID stay together, in the order of the files.
     const isOnlyCopy = copiesById.get(id)?.length === 1;
     const isPublic = entry.privateFile === undefined;
-    if (isOnlyCopy && isPublic && isSettled(entry, chain)) settledEntries.push({ id, type, sha256, label, versions: chain });
+    if (isOnlyCopy && isPublic && isSettled(entry, chain))
+      settledEntries.push({ id, type, sha256, label, versions: chain });
     else otherEntries.push(entry);
   }
 

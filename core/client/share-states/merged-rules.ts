@@ -132,7 +132,7 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
     } = localRules.get(ruleId) ?? {};
     if (privateFile !== undefined) continue;
     const forms = listForms({ content, legacyContents });
-    // A draft isn't in effect, so it neither stands in for the merged text nor has to be overridden.
+    // A draft isn't in effect, so it doesn't count as the merged text, and needn't be overridden.
     const newestVersion = hubChains.get(ruleId)?.findLast(({ meta }) => meta?.draft === undefined);
     const hasSameText = newestVersion !== undefined && forms.includes(newestVersion.content);
     const isPublished = hasSameText && (!isRepository || isReviewedVersion(newestVersion));

@@ -15,20 +15,26 @@ const NO = /^(?:false|no|n|off|0)$/i;
 
 /** These fields are only about who may read a page, so a level counts anywhere in them: `C4 - Restricted (board)`. */
 const LEVEL_FIELD = /^(?:\w{1,20}[-_ ]?)?(?:classification|sensitivity|confidentiality)$|^visibility$/;
-const PRIVATE_LEVEL = /(?<!\b(?:non|not)[-_ ])(?<![a-z])(?:private|confidential|restricted|secret)(?![a-z])/i;
+const PRIVATE_LEVELS = new Set(['private', 'confidential', 'restricted', 'secret']);
 /** A tag such as `private`, `secret` or `confidential-computing` may be a topic. `highly-confidential` can't be one. */
 const TAG_FIELD = /^(?:tags?|labels?|category|categories|status)$/;
-const PRIVATE_TAG = /(?<!\b(?:non|not)[-_ ])(?<![a-z])confidential$/i;
+
+/** Splits a value into lowercase words. A negated one, as in `non-confidential`, is left out. */
+function listAffirmedWords(value: string): string[] {
+  const affirmedText = value.toLowerCase().replaceAll(/\b(?:non|not)[-_ ][a-z]+/g, 'not');
+  return affirmedText.split(/[^a-z]/);
+}
 
 function findMark(field: string, value: string): PageMark | undefined {
   // Hugo and Zola keep a site's own fields in a table.
   const name = field.toLowerCase().replace(/^(?:params|extra)\./, '');
   if (/^(?:private|confidential|hidden|unlisted)$/.test(name) && YES.test(value)) return 'private';
   if (/^(?:published|publish|public)$/.test(name) && NO.test(value)) return 'private';
-  if (LEVEL_FIELD.test(name) && PRIVATE_LEVEL.test(value)) return 'private';
-  if (TAG_FIELD.test(name) && PRIVATE_TAG.test(value)) return 'private';
+  if (LEVEL_FIELD.test(name) && listAffirmedWords(value).some((word) => PRIVATE_LEVELS.has(word))) return 'private';
+  if (TAG_FIELD.test(name) && listAffirmedWords(value).at(-1) === 'confidential') return 'private';
   if (name === 'status' && /^private$/i.test(value)) return 'private';
-  return name === 'draft' && YES.test(value) ? 'draft' : undefined;
+  if (name === 'draft' && YES.test(value)) return 'draft';
+  return undefined;
 }
 
 /** Matches a field with a value of one word, at the top level or in braces, whatever its spacing, quotes and tags. */
@@ -58,9 +64,9 @@ export function listPossibleFields(page: string, text: string): readonly Field[]
   const parsed = splitPage(text);
   const fields = listLooseFields(parsed.unparsed ?? '');
   const hasAttributes = /\.(?:adoc|asciidoc|asc|rst|rest)$/i.test(page);
-  const attributes = hasAttributes ? matchFields(text.slice(0, MAX_HEADER_LENGTH), ATTRIBUTE) : [];
-  for (const [name, value] of [...splitPageByLines(text).fields, ...parsed.fields, ...attributes])
-    for (const item of value.split(', ')) fields.push([name, item.trim()]);
+  const wholeFields: Field[] = [...splitPageByLines(text).fields, ...parsed.fields];
+  if (hasAttributes) wholeFields.push(...matchFields(text.slice(0, MAX_HEADER_LENGTH), ATTRIBUTE));
+  for (const [name, value] of wholeFields) for (const item of value.split(', ')) fields.push([name, item.trim()]);
   return fields;
 }
 
@@ -80,5 +86,6 @@ export function listPrivatePlaces(file: string): readonly string[] {
     const isTitle = isSerialName(name) && /\p{L} \p{L}/u.test(toNameWords(name));
     return !isTitle && PRIVATE_FOLDER.test(toNameWords(name));
   });
-  return PRIVATE_NAME.test(toNameWords(getName(file))) ? [file, ...places] : places;
+  if (PRIVATE_NAME.test(toNameWords(getName(file)))) places.unshift(file);
+  return places;
 }

@@ -27,7 +27,10 @@ function getCopyStage({ title, body = '', fields }: ParsedEntry): RecordFacts['s
  * Sets the copy's status to the record's, if the copy would otherwise get another stage. The misleading status is kept
  * as "status notes".
  */
-function correctStatus(entry: ParsedEntry, { stage, status }: Pick<RecordFacts, 'stage' | 'status'>): ParsedEntry['fields'] {
+function correctStatus(
+  entry: ParsedEntry,
+  { stage, status }: Pick<RecordFacts, 'stage' | 'status'>,
+): ParsedEntry['fields'] {
   const { fields } = entry;
   if (getCopyStage(entry) === stage) return fields;
   const { status: oldStatus, ...otherFields } = fields;

@@ -1,10 +1,14 @@
 /** Finds unresolved Git merge conflicts. */
 
-import { findLineSpans } from '../../base/blocks';
+import { findLineSpans, getLineNumberAt } from '../../base/blocks';
 import type { Span } from '../fields/fields';
 
 /** Git's default. The attribute `conflict-marker-size` sets another length. */
 export const DEFAULT_MARKER_SIZE = 7;
+
+export interface Conflict extends Span {
+  readonly markerSize: number;
+}
 
 /** A quick test, which is false for almost every text. */
 export const mayHaveConflict = (text: string): boolean => text.includes('<') && /^<+(?: |$)/m.test(text);
@@ -14,8 +18,8 @@ export const mayHaveConflict = (text: string): boolean => text.includes('<') && 
  * indented example markers are ignored. The three markers have the same length. Short ones also occur in ordinary text,
  * such as a diff, so they count only as Git writes them: with labels, and with nothing after the `=`.
  */
-export function findConflicts(text: string): readonly Span[] {
-  const conflicts: Span[] = [];
+export function findConflicts(text: string): readonly Conflict[] {
+  const conflicts: Conflict[] = [];
   if (!mayHaveConflict(text)) return conflicts;
   const open = new Map<number, { readonly start: number; hasSeparator: boolean }>();
   for (const [lineStart, lineEnd] of findLineSpans(text, 0, text.length)) {
@@ -30,7 +34,7 @@ export function findConflicts(text: string): readonly Span[] {
     else if (conflict?.hasSeparator === true) {
       // Git nests a longer pair of markers in a conflict if the merge has several bases.
       while ((conflicts.at(-1)?.start ?? -1) > conflict.start) conflicts.pop();
-      conflicts.push({ start: conflict.start, end: lineEnd });
+      conflicts.push({ start: conflict.start, end: lineEnd, markerSize: size });
       for (const [openSize, { start }] of open) if (start >= conflict.start) open.delete(openSize);
     }
   }
@@ -41,5 +45,5 @@ export function findConflicts(text: string): readonly Span[] {
 export function findConflictMarkerLine(text: string): number | undefined {
   const loneMarker = /^(?:<{7,} |>{7,} |<{7}$)/m.exec(text)?.index ?? Infinity;
   const start = Math.min(loneMarker, findConflicts(text)[0]?.start ?? Infinity);
-  return start === Infinity ? undefined : text.slice(0, start).split(/\r\n?|\n/).length;
+  return start === Infinity ? undefined : getLineNumberAt(text, start);
 }

@@ -131,8 +131,8 @@ const CONFLICT_MESSAGE =
 export function diagnose(document: ContextDocument, text: string, outline = buildOutline(text)): Problem[] {
   const { conflicts, entries } = document;
   return sortByPosition([
-    ...conflicts.map(({ start }) =>
-      createProblem('conflict', CONFLICT_MESSAGE, { start, end: text.slice(start).search(/[^<]/) + start }),
+    ...conflicts.map(({ start, markerSize }) =>
+      createProblem('conflict', CONFLICT_MESSAGE, { start, end: start + markerSize }),
     ),
     ...entries.flatMap(findEntryProblems),
     ...entries.flatMap(findLabelProblems),

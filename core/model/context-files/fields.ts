@@ -42,7 +42,7 @@ const TEMPLATE_TEXT = /^(?:\[[^[\]]+\]|<[^<>]+>|\{+[^{}]+\}+)$/;
 export const isUnfilled = (value: string): boolean =>
   TEMPLATE_TEXT.test(value.trim()) || !/[\p{L}\p{N}\p{Extended_Pictographic}]/u.test(value);
 
-/** Whether a value stands in for a sentence: it is unfilled, or only a word such as `tbd` or `n/a`. */
+/** Whether a value is only a placeholder for a sentence: it is unfilled, or only a word such as `tbd` or `n/a`. */
 export function isPlaceholder(value: string): boolean {
   const words = value.toLowerCase().replaceAll(/[\s"'`*_~.,;:!?…–—-]+/gu, ' ');
   return isUnfilled(value) || PLACEHOLDERS.has(words.trim());

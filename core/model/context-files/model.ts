@@ -3,6 +3,7 @@
 import type { EntryType } from '../entry/entry';
 import type { Field, Span } from '../fields/fields';
 import type { Sha256 } from '../protocol/log-line';
+import type { Conflict } from './conflict-markers';
 
 export type TaskState = 'open' | 'done' | 'skipped';
 
@@ -51,7 +52,7 @@ export interface ContextDocument {
   readonly entries: readonly ContextEntry[];
   readonly sections: readonly ContextSection[];
   /** Unresolved Git conflicts. Nothing in the file is shared until the conflicts are resolved. */
-  readonly conflicts: readonly Span[];
+  readonly conflicts: readonly Conflict[];
 }
 
 export type ProblemCode =

@@ -29,6 +29,7 @@ export interface ReviewedEntry extends EntryIdentity, ShareFields, LifecycleFiel
   readonly state?: string | undefined;
   readonly flag?: Flag | undefined;
   readonly superseded_by?: string | undefined;
+  readonly isPrivate?: boolean;
 }
 
 /** An entry that has replaced the reviewed one. It has no origin if it belongs to the same project. */
@@ -105,6 +106,8 @@ function listReasons<E extends ReviewedEntry>(entry: E, context: ReviewContext<E
 
 /** Lists what sharing leaves to do. An entry that is only behind needs a pull, and no review. */
 function listShareReasons(entry: ReviewedEntry): readonly Reason[] {
+  // Nothing in a private file can be shared.
+  if (entry.isPrivate === true) return [];
   if (entry.share_state === 'edited' && entry.mirrored !== true)
     return [{ priority: 1, text: 'Edited since it was shared. Run "ctx share --changed" to share the new version.' }];
 

@@ -68,6 +68,8 @@ export interface FileEntry {
  */
 export interface EntryView extends FileEntry, LifecycleFields, ShareFields {
   readonly source: 'local' | 'hub' | 'record';
+  /** Set if its file is private, and differs from what was shared. */
+  readonly isPrivate?: boolean;
   /** What a record's team calls it, such as `ADR-41`. An imported copy has it too. */
   readonly label?: string | undefined;
   /** The file of that record, relative to its project. Untrusted text. */
@@ -113,6 +115,7 @@ export type FlaggedView = ReceivedView & { readonly flag: Flag };
 export interface ShareFacts {
   readonly state: ShareState;
   readonly isMirrored?: true;
+  readonly privateFile?: string | undefined;
   readonly newerVersion?: NewerVersion | undefined;
   /** The shared and queued versions, oldest first. */
   readonly versions: readonly {
@@ -324,6 +327,7 @@ export function buildEntryView(facts: FileFacts | VersionFacts): EntryView {
     flag,
     ...(replyCount > 0 && { reply_count: replyCount }),
     share_state: share?.state,
+    ...(share?.privateFile !== undefined && { isPrivate: true }),
     newer_version: share?.newerVersion,
     replacements: lifecycle.replacements,
     replaced_for: otherReplacements.length === 0 ? undefined : otherReplacements,

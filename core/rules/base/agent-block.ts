@@ -37,7 +37,7 @@ const measureMarker = (line: string): number => /^([<=>|])\1*(?= |$)/.exec(line)
 
 /** Creates a test for conflict markers. A short one counts only if a conflict uses its length, because `> ` is a quote. */
 function createMarkerTest(text: string): (line: string) => boolean {
-  const sizes = findConflicts(text).map(({ start }) => text.slice(start).search(/[^<]/));
+  const sizes = findConflicts(text).map(({ markerSize }) => markerSize);
   return (line) => measureMarker(line) >= DEFAULT_MARKER_SIZE || sizes.includes(measureMarker(line));
 }
 

@@ -82,7 +82,7 @@ story('work that a mirror must not publish as current', () => {
     assert.ok((await list()).includes('Use Rust: current'));
   });
 
-  it('takes back an ADR that becomes private', async () => {
+  it('hides an ADR that becomes private', async () => {
     replaceText(clone, BERLIN, '#', `${PRIVATE}#`);
     await repository.merge(hub, clone);
     assert.deepEqual(
@@ -91,7 +91,7 @@ story('work that a mirror must not publish as current', () => {
     );
   });
 
-  it('takes back an entry file and a rule that become private', async () => {
+  it('hides an entry file and a rule that become private', async () => {
     const files = {
       '.context/entries/learnings/pay.md': '## [2026-01-02] Pay is low\n\nPeople leave.\n',
       '.context/rules/pay.md': '# Never print pay\n',

@@ -71,7 +71,7 @@ describe('comments in entries and rules (needs Git)', () => {
     return ada;
   }
 
-  it('stay behind, and changing one is no edit', async () => {
+  it('stay behind, and changing one does not count as an edit', async () => {
     const ada = await createProject('new');
     await output(ada, 'share', '--merged');
     await output(ada, 'share', '--id', 'call');

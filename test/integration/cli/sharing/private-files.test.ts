@@ -152,6 +152,9 @@ story('private files in a project without a mirror', () => {
 
     const { entries } = await shop.json<{ entries: { title: string; stage: string }[] }>('list', '--local', '--all');
     const imported = entries.filter(({ title }) => title.includes('Oslo'));
-    assert.deepEqual(imported.map(({ title, stage }) => `${title}: ${stage}`), ['Move to Oslo: proposed']);
+    assert.deepEqual(
+      imported.map(({ title, stage }) => `${title}: ${stage}`),
+      ['Move to Oslo: proposed'],
+    );
   });
 });

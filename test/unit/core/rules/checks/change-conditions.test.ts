@@ -1,4 +1,4 @@
-/** The settings of `alsoChange` and `onlyChangedBy`. Examples stand in for real changes. */
+/** The settings of `alsoChange` and `onlyChangedBy`. The tests use examples instead of real changes. */
 
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
