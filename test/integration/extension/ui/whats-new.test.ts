@@ -8,6 +8,7 @@ import { DAY_MS } from '../../../../core/base/units';
 import { openSession } from '../../../../core/client/transport/hub-session';
 import type { EntryType } from '../../../../core/model/entry/entry';
 import { type HubProcess, registerClient, startHub } from '../../../support/hub-process';
+import { operate } from '../../../support/people';
 import { preloading, removeTempDirs, tempDir, until } from '../../../support/processes';
 import { type CliProject, connect, newProject, projectAt } from '../../../support/projects';
 import { story } from '../../../support/story';
@@ -287,5 +288,15 @@ story("What's New", function () {
       await output(kiosk, 'feed'),
       /Answer the auditors.*(?:done|closed)|(?:done|closed).*Answer the auditors/i,
     );
+  });
+
+  it('says under For you that an operator has hidden an entry of the user, and why', async () => {
+    await output(shop, 'add', 'learning', 'The outage', '-m', 'Carol did it.', '--id', 'outage', '--share');
+    await operate(hub, 'hide', 'shop/outage', '--reason', 'It names a person');
+    const row = window.row('The outage').filter({ hasText: 'hidden by an operator: It names a person' });
+    await row.hover();
+    await row.getByRole('button', { name: 'Mark as Read' }).click();
+    await row.waitFor({ state: 'detached' });
+    assert.doesNotMatch(await output(shop, 'status'), /hidden/);
   });
 });
