@@ -10,10 +10,9 @@ import { HubError } from '../../core/base/errors';
 import { HOUR_MS } from '../../core/base/units';
 import { isNoteKind, entryKey, isEntryType, type StampedEntry } from '../../core/model/entry/entry';
 import type { VersionName } from '../../core/model/lifecycle/lifecycle';
-import { SPACE } from '../../core/model/protocol/log-line';
 import { createEarlyEditError, SHARE_AGAIN_ADVICE } from '../state/erasures';
-import { isPublicContent } from '../store/hide-details';
-import { type LogLine, StoredLine, parseLineTail, parseMark, parseStoredEntry } from '../store/log-reader';
+import { toPublicMark } from '../store/hide-details';
+import { type LogLine, parseLineTail, parseMark, parseStoredEntry } from '../store/log-reader';
 import { type MarkRecord, REAPPLIED_REASON, summarizeMark } from '../store/mark-record';
 import { applyHideMark, type Hide, toLaterHide } from './hides';
 import type { LogEngine } from './log-engine';
@@ -23,12 +22,6 @@ import type { LogEngine } from './log-engine';
  * together.
  */
 const MAX_REJECTED_VERSIONS = 10_000;
-
-/** Returns a line as if its content had been erased, so that its digest stays valid. */
-function omitContent({ bytes }: LogLine): LogLine {
-  const { contentStart, contentEnd } = new StoredLine(bytes).parts;
-  return new StoredLine(Buffer.concat([bytes.subarray(0, contentStart), Buffer.of(SPACE), bytes.subarray(contentEnd)]));
-}
 
 export class HiddenEntries {
   /** The sequence number of the last mark that has been applied. */
@@ -289,8 +282,8 @@ export class HiddenEntries {
     const { client, content, timestamp, received_at } = storedMark;
     const record = summarizeMark(mark, storedMark);
     if (record !== undefined) this.applyHide(record, awaited);
-    if (kind !== 'redacted' && !isPublicContent(content))
-      this.publicMarksBySequence.set(line.sequence, omitContent(line));
+    const publicMark = kind === 'redacted' ? undefined : toPublicMark(line);
+    if (publicMark !== undefined) this.publicMarksBySequence.set(line.sequence, publicMark);
     // A redaction ends a notice too.
     const isAboutEntries = ids.length + awaited.length > 0;
     if (isAboutEntries && (kind === 'hidden' || this.hideRevisions.has(origin)))

@@ -3,7 +3,7 @@
 import { groupBy } from '../../core/base/group-by';
 import { MAX_MARK_IDS } from '../../core/base/limits';
 import type { EntryName } from '../../core/model/entry/entry';
-import { encodeHideDetails, type HideDetails } from '../store/hide-details';
+import { type HideDetails, toHideContent } from '../store/hide-details';
 import { appendMark } from './erase-notes';
 import type { LogEngine } from './log-engine';
 
@@ -20,7 +20,7 @@ export async function appendNoteMarks(
     const { origin, type } = first;
     for (let start = 0; start < group.length; start += MAX_MARK_IDS) {
       const note_ids = group.slice(start, start + MAX_MARK_IDS).map(({ id }) => id);
-      const content = encodeHideDetails(kind, author.details);
+      const content = toHideContent(kind, author.details);
       await appendMark(engine, {
         origin,
         client: author.client,

@@ -9,7 +9,7 @@ import { randomUUID } from 'node:crypto';
 import { groupBy } from '../../core/base/group-by';
 import { MAX_MARK_IDS } from '../../core/base/limits';
 import { entryKey, type EntryName } from '../../core/model/entry/entry';
-import { encodeHideDetails, type HideDetails, hideDetailsSchema } from '../store/hide-details';
+import { type HideDetails, hideDetailsSchema, toHideContent } from '../store/hide-details';
 import type { MarkRecord } from '../store/mark-record';
 import { executeCommand, type LogEngine } from './log-engine';
 
@@ -86,8 +86,9 @@ export async function appendHideMarks(
       const names = first.isAwaited ? { ids: [], awaited: ids } : { ids };
       const parents = versions.map(({ supersedes = '' }) => supersedes);
       const kind = first.isHidden ? 'hidden' : 'shown';
-      const content = encodeHideDetails(kind, first.details);
-      const mark = { kind, origin, type, ...names, parents } as const;
+      const content = toHideContent(kind, first.details);
+      const { person } = first.details;
+      const mark = { kind, origin, type, ...names, parents, ...(person !== undefined && { person }) } as const;
       const line = { id: randomUUID(), ...stamp, origin, timestamp: first.at, content, mark };
       await executeCommand(engine, { kind: 'mark', mark: line }, 'marked');
     }

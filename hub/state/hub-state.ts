@@ -291,7 +291,9 @@ class BatchPlanner {
       return { kind: 'marked', sequence: existingMark.sequence };
     }
 
-    const { kind, origin, type, ids, notes, restates, awaited, parents, note_ids } = decodeMark(stampedMark.mark);
+    const { kind, origin, type, ids, notes, restates, awaited, parents, note_ids, person } = decodeMark(
+      stampedMark.mark,
+    );
     const conflict = takesIds === true ? this.addPlaceholders(stampedMark) : undefined;
     if (conflict !== undefined) return { kind: 'refused', error: conflict };
 
@@ -312,6 +314,7 @@ class BatchPlanner {
       ...(awaited && { awaited }),
       ...(parents && { parents }),
       ...(note_ids && { note_ids }),
+      ...(person !== undefined && { person }),
     };
     const mark = encodeMark({ kind, origin, type, ids, sequences, ...details });
     const content = encodeJsonString(stampedMark.content);

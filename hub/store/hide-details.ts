@@ -1,13 +1,16 @@
-/** The content of a `hidden` or `shown` mark. Readers get the mark, but not the operator's reason. */
+/** What a `hidden` or `shown` mark says about its cause. Readers get the mark, but not why an operator made it. */
 
-import { randomUUID } from 'node:crypto';
 import * as z from 'zod';
-import { tryParseJson } from '../../core/base/try-parse-json';
+import { sha256 } from '../../core/machine/files/sha256';
+import type { Mark } from '../../core/model/entry/entry';
+import { encodeJsonString, hashContent } from '../../core/model/protocol/log-line';
+import { type LogLine, parseStoredEntry, StoredLine } from './log-reader';
 
 /** The content of a mark that a restore has repeated. A repeated redaction counts from its `timestamp`. */
 export const REAPPLIED_REASON = 'Reapplied after a restore';
 const LATER_CONTENT = 'Follows a hidden version';
-const PUBLIC_CONTENTS: ReadonlySet<string> = new Set(['hidden', 'shown', LATER_CONTENT, REAPPLIED_REASON]);
+/** The contents that no person has written. */
+const STANDARD_CONTENTS: ReadonlySet<string> = new Set(['hidden', 'shown', LATER_CONTENT, REAPPLIED_REASON]);
 
 export const hideDetailsSchema = z.object({
   reason: z.string().exactOptional(),
@@ -18,18 +21,31 @@ export const hideDetailsSchema = z.object({
 });
 export type HideDetails = Readonly<z.infer<typeof hideDetailsSchema>>;
 
-export const isPublicContent = (content: string): boolean => PUBLIC_CONTENTS.has(content);
-
-export function encodeHideDetails(kind: 'hidden' | 'shown', { reason, person, cause }: HideDetails): string {
-  if (cause === 'later') return LATER_CONTENT;
-  if (reason === undefined && person === undefined) return kind;
-  // Readers get the content's hash. Without the salt, they could test guesses against it.
-  return JSON.stringify({ reason, person, salt: randomUUID() });
+export function toHideContent(kind: 'hidden' | 'shown', { reason, cause }: HideDetails): string {
+  return cause === 'later' ? LATER_CONTENT : (reason ?? kind);
 }
 
-export function decodeHideDetails(content: string): HideDetails {
+export function readHideDetails({ person }: Mark, content: string): HideDetails {
   if (content === LATER_CONTENT) return { cause: 'later' };
-  if (isPublicContent(content)) return {};
-  // An older mark has only the reason.
-  return hideDetailsSchema.safeParse(tryParseJson(content)).data ?? { reason: content };
+  return { ...(!STANDARD_CONTENTS.has(content) && { reason: content }), ...(person !== undefined && { person }) };
+}
+
+/**
+ * Returns a mark as readers get it. It also lacks the line's nonce, or they could test guesses against its digest.
+ * @returns undefined if they can get it as it is
+ */
+export function toPublicMark(line: LogLine): LogLine | undefined {
+  const stored = parseStoredEntry(line);
+  const { mark } = stored;
+  if (mark === undefined || (STANDARD_CONTENTS.has(stored.content) && mark.person === undefined)) return undefined;
+
+  const content_sha256 = hashContent(sha256, encodeJsonString(mark.kind));
+  const fields = {
+    ...stored,
+    content: mark.kind,
+    content_sha256,
+    nonce: undefined,
+    mark: { ...mark, person: undefined },
+  };
+  return new StoredLine(Buffer.from(JSON.stringify(fields)));
 }

@@ -4,7 +4,7 @@
  */
 
 import { entryKey, type EntryType, type Mark, type StoredEntry } from '../../core/model/entry/entry';
-import { decodeHideDetails, type HideDetails, REAPPLIED_REASON } from './hide-details';
+import { type HideDetails, readHideDetails, REAPPLIED_REASON } from './hide-details';
 import { type LogLine, parseMark, parseStoredEntry } from './log-reader';
 
 export { REAPPLIED_REASON };
@@ -28,13 +28,14 @@ export function toMarkRecord(line: LogLine): MarkRecord | undefined {
 
 /** @returns undefined for a note */
 export function summarizeMark(
-  { kind, origin, type, ids, notes, parents, note_ids, awaited = [] }: Mark,
+  mark: Mark,
   line: Pick<StoredEntry, 'id' | 'sequence' | 'content' | 'timestamp' | 'received_at'>,
 ): MarkRecord | undefined {
+  const { kind, origin, type, ids, notes, parents, note_ids, awaited = [] } = mark;
   if (kind !== 'redacted' && kind !== 'hidden' && kind !== 'shown') return undefined;
   const stamp = { id: line.id, sequence: line.sequence, received_at: line.received_at };
   if (notes !== undefined) return { ...stamp, kind: 'erased_note', origin, ids: notes.map(entryKey) };
-  const details = kind === 'redacted' ? {} : decodeHideDetails(line.content);
+  const details = kind === 'redacted' ? {} : readHideDetails(mark, line.content);
   if (note_ids !== undefined)
     return { ...stamp, ...details, kind: kind === 'shown' ? 'shown_note' : 'hidden_note', origin, type, ids: note_ids };
   const record = { ...stamp, ...details, kind, origin, type, ids: [...ids, ...awaited], ...(parents && { parents }) };

@@ -119,6 +119,8 @@ export interface Mark {
   readonly parents?: readonly string[];
   /** In a `hidden` or `shown` mark without `ids`, the IDs of the lines of the notes that it hides or unhides. */
   readonly note_ids?: readonly string[];
+  /** In a `hidden` or `shown` mark, the user whose entries the operator has selected. Readers don't get it. */
+  readonly person?: string;
 }
 
 /** A mark as a line has it. See `mark-form.ts`. */

@@ -75,6 +75,7 @@ export const stampedMarkSchema = z.object({
       reply: z.object({ to: z.string() }).exactOptional(),
       awaited: z.array(z.string()).min(1).max(MAX_MARK_IDS).exactOptional(),
       parents: z.array(z.string()).max(MAX_MARK_IDS).exactOptional(),
+      person: z.string().exactOptional(),
       note_ids: z.array(z.string()).min(1).max(MAX_MARK_IDS).exactOptional(),
     })
     .refine(

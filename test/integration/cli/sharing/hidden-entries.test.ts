@@ -53,7 +53,9 @@ describe('a hidden entry (needs Git)', function () {
     await ada.print('sync');
     const backup = await hub.backUp();
     await operate(hub.first, 'hide', 'shop/outage', '--reason', REASON);
-    assert.doesNotMatch(await readServed(), /names a person/);
+    const served = await readServed();
+    assert.match(served, /"content":"hidden"/);
+    assert.doesNotMatch(served, /names a person|"nonce"/);
 
     assert.match(await bob.print('sync'), /An operator has hidden "The outage": It names a person\n/);
     assert.doesNotMatch(await bob.print('sync'), /hidden/);
