@@ -67,11 +67,19 @@ const UNREADABLE_LINES: RedoItem = {
     "The audit log's erased lines can't be read with this hub key, so a mirror may publish a copy of them. Copy the current hub.key into the data directory, and restore again.",
 };
 
+function describeLaterNotes(keptCount: number | undefined): string {
+  if (keptCount === undefined)
+    return 'Flags, answers and replies that were written after the backup are gone. Clients tell their writers.\n';
+  const notes = pluralize(keptCount, 'reply, flag or answer', 'replies, flags and answers');
+  return `Kept ${notes} from the replaced log. Clients tell the writers of any that it lacked.\n`;
+}
+
 /** Runs the recovery now, because the next start has neither the operator's audit logs nor the backup's key. */
 async function recoverRestored(run: RestoreRun, plan: RestorePlan): Promise<readonly RedoItem[]> {
   const recovery = await run.withEngine((engine) => run.recover(engine, { hubKeys: plan.hubKeys, restore: plan }));
   const { markCount, redoItems, hasUnreadableRecords } = recovery;
   if (markCount > 0) run.io.stderr(`Redacted or hid ${pluralize(markCount, 'entry', 'entries')} again.\n`);
+  run.io.stderr(describeLaterNotes(recovery.noteCount));
   return hasUnreadableRecords && !plan.hasSurvivingClients ? [UNREADABLE_LINES, ...redoItems] : redoItems;
 }
 
@@ -156,7 +164,6 @@ async function runRestore(run: RestoreRun, backupDir: string): Promise<void> {
       { sequence, replaced: previousDataDir ?? null, redo: redoItems },
       text + formatRedo(redoItems),
     );
-    io.stderr('Flags, answers and replies that were written after the backup are gone. Clients tell their writers.\n');
     if (previousDataDir !== undefined) io.stderr(`The previous data was saved in ${previousDataDir}.\n`);
   });
 

@@ -71,7 +71,7 @@ function foldHides(marks: readonly MarkRecord[]): ReadonlyMap<string, Hide> {
 }
 
 /** Returns the time that the last log line was received, or '' if the log is empty. */
-async function getLastReceivedAt(engine: LogEngine): Promise<string> {
+export async function getLastReceivedAt(engine: LogEngine): Promise<string> {
   const { sequence } = engine.head();
   const [line] = sequence === 0 ? [] : await engine.readAfter(sequence - 1, 1);
   return line === undefined ? '' : parseLineTail(line).received_at;

@@ -9,6 +9,7 @@ import type { DiskReserve } from '../data-dir/disk-reserve';
 import { openNodeId } from '../data-dir/node-id';
 import { openFileEngine } from '../engine/file-engine';
 import { HiddenEntries } from '../engine/hidden-entries';
+import { eraseInLeftoverLogs } from '../engine/leftover-logs';
 import type { LogEngine } from '../engine/log-engine';
 
 type Options = Omit<RaftEngineOptions, 'disk' | 'folder' | 'config' | 'host' | 'port'> & {
@@ -37,7 +38,7 @@ async function openConfiguredEngine(options: Options): Promise<Omit<OpenedEngine
     const localNode = { id: await openNodeId(nodeDisk, dataDir), version: options.version, address: advertise };
     const engine = await openPostgresEngine({ ...options, ...database, localNode });
     await writeDatabaseMarker(nodeDisk, dataDir, database.url.location);
-    return { engine };
+    return { engine: await eraseInLeftoverLogs(engine, dataDir, options.warn) };
   }
   await assertNotInDatabase(nodeDisk, dataDir);
   if (cluster !== undefined) {

@@ -10,6 +10,7 @@ import { nodeDisk } from '../data-dir/disk';
 import { GUIDE_HOLDS } from '../data-dir/guide-holds';
 import { readListFile, writeListFile } from '../data-dir/list-file';
 import { DATABASE_LOSS, type DatabaseLoss } from '../data-dir/seen-database';
+import { readLaterLines, storeLaterNotes } from '../engine/later-notes';
 import { executeCommand, type LogEngine } from '../engine/log-engine';
 import { replayMarks } from '../engine/replay-marks';
 import { listAuditFiles, MARK_STATE } from '../monitoring/audit-log';
@@ -36,8 +37,10 @@ export interface RecoveryOptions extends TurnOptions {
 export interface Recovery extends Changes {
   /** The number of entries that were erased or hidden again. */
   markCount: number;
+  /** The number of notes that a restore took from the log that it replaced. Undefined if there is no such log. */
+  noteCount?: number;
   /** The marks that couldn't be repeated. */
-  redoItems: readonly RedoItem[];
+  readonly redoItems: RedoItem[];
   /** A single hub's guide holds. Record these, even if their file is corrupt, or the next start won't find them. */
   holds: readonly GuideHold[];
   /** Whether the audit log has records that none of the keys opens. */
@@ -80,10 +83,23 @@ async function repeatMarks(
   for (const file of replacedLogs) withheld = await readWithheldEntries(file, withheld);
 
   const { count, redoItems } = await replayMarks(engine, withheld, replacedLogs, history);
-  recovery.markCount = count;
-  recovery.redoItems = redoItems;
+  recovery.markCount += count;
+  recovery.redoItems.push(...redoItems);
   if (count > 0) recovery.repeated.push(`erased or hidden ${pluralize(count, 'entry', 'entries')}`);
   for (const { subject = '', message } of redoItems) recovery.failed.push(`erased or hidden ${subject} (${message})`);
+}
+
+async function recoverFromReplacedLogs(
+  engine: LogEngine,
+  history: AuditHistory,
+  replacedLogs: readonly string[],
+  recovery: Recovery,
+): Promise<void> {
+  const later = await readLaterLines(engine, replacedLogs);
+  await repeatMarks(engine, history, replacedLogs, recovery);
+  recovery.noteCount = await storeLaterNotes(engine, later);
+  // One log may have the text of a note that another source knows to be erased.
+  if (recovery.noteCount > 0) await repeatMarks(engine, history, replacedLogs, recovery);
 }
 
 async function repeatErasedLines(engine: LogEngine, logged: LoggedWithheld, recovery: Recovery): Promise<void> {
@@ -147,7 +163,8 @@ export async function recover(engine: LogEngine, options: RecoveryOptions): Prom
   const mayLackMarks = restore !== undefined || lostAccess !== undefined || (await lacksMarks(engine, history));
   const replacedLogs = restore === undefined ? [] : await listReplacedLogs(nodeDisk, dataDir);
   await repeatErasedLines(engine, logged, recovery);
-  if (mayLackMarks) await repeatMarks(engine, history, replacedLogs, recovery);
+  if (replacedLogs.length > 0) await recoverFromReplacedLogs(engine, history, replacedLogs, recovery);
+  else if (mayLackMarks) await repeatMarks(engine, history, [], recovery);
 
   // With a database, the holds are shared items, and `SharedState` restores those.
   if (hasDatabase) recovery.loss = await reportLoss(engine, dataDir, recovery, lostAccess !== undefined);

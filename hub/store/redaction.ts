@@ -123,7 +123,7 @@ export async function redactCopy(disk: Disk, files: DataFiles, redactedSequences
 }
 
 /** Other files that can contain copies of entries. */
-const COPY_FILE_PATTERN = /^entries\.jsonl\.(partial-.+|quarantine|rejected|restoring)$/;
+const COPY_FILE_PATTERN = /^entries\.jsonl\.(partial-.+|quarantine|rejected|restoring|new)$/;
 const DISCARDED_FILE = path.join('raft', 'discarded.jsonl');
 
 /**

@@ -13,6 +13,7 @@ import { HubState } from '../state/hub-state';
 import { type Checkpoint, type IndexTables, writeCheckpoint } from './checkpoint';
 import { emptyLogEnd, type LogEnd, toWatermark } from './integrity/hash-chain';
 import { readPendingRedaction } from './integrity/interrupted-writes';
+import { eraseInReplacedLogs, listErasedNames } from './log-copies';
 import type { LogFile } from './log-file';
 import { LogRanges } from './log-ranges';
 import { concatLines, type LogLine, parseMark } from './log-reader';
@@ -206,6 +207,7 @@ export class Store extends LogRanges {
       await blankCopies(this.deps.disk, this.files, allLocations, ({ offset, length }) =>
         this.log.read(offset, offset + length),
       );
+      await eraseInReplacedLogs(this.deps.disk, this.files.folder, allLocations);
     } catch (error) {
       throw this.toRedactionError(error);
     }
@@ -215,9 +217,11 @@ export class Store extends LogRanges {
     });
   }
 
-  /** Erases content that is marked as redacted but is still in the log because the process was killed. */
+  /** Erases content that is marked as redacted, but is still in the log or a replaced one, as after a kill. */
   async redactMarked(): Promise<void> {
-    const contentLocations = await this.locateContent(getRedactedSequences((await this.marks()).map(parseMark)));
+    const marks = (await this.marks()).map(parseMark);
+    await eraseInReplacedLogs(this.deps.disk, this.files.folder, listErasedNames(marks));
+    const contentLocations = await this.locateContent(getRedactedSequences(marks));
     const unblankedSequences = contentLocations.filter(({ isBlank }) => !isBlank).map(({ sequence }) => sequence);
     if (unblankedSequences.length > 0) await this.redact(unblankedSequences);
   }

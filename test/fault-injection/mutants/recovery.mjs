@@ -3,6 +3,7 @@
 const START = ['test/fault-injection/failure-modes/recovery-at-start.test.ts'];
 const RECENT = ['test/unit/hub/store/recent-history.test.ts'];
 const ACCESS = ['test/security/access-after-restore.test.ts'];
+const REPLACED = ['test/fault-injection/failure-modes/replaced-logs.test.ts'];
 
 const MUTANTS = [
   {
@@ -112,6 +113,42 @@ const MUTANTS = [
     tests: ACCESS,
     grep: 'every kind of token',
     edits: [['signIn', 'requireConfirmedAccess(context.engine.clients.table);', '']],
+  },
+  {
+    name: 'a note on a later entry is lost',
+    tests: REPLACED,
+    grep: 'give back',
+    edits: [['storeLaterNotes', 'await storeMissingVersions(log, later, entryKey(name));', '']],
+  },
+  {
+    name: 'a corrupt note is kept',
+    tests: REPLACED,
+    grep: 'give back',
+    edits: [['addLine', 'hashContent(sha256, encodeJsonString(line.content)) !== line.content_sha256', 'false']],
+  },
+  {
+    name: 'an erasure misses a replaced log',
+    tests: REPLACED,
+    grep: 'erased later, with a single hub',
+    edits: [['Store.redact', 'this.files.folder, allLocations', 'this.files.folder, []']],
+  },
+  {
+    name: "an erasure misses a replaced node's Raft log",
+    tests: REPLACED,
+    grep: 'erased later, with Raft',
+    edits: [['eraseInReplacedLogs', 'const log of logs', 'const log of []']],
+  },
+  {
+    name: 'a start leaves erased text in a replaced log',
+    tests: REPLACED,
+    grep: 'at a start',
+    edits: [['Store.redactMarked', 'listErasedNames(marks)', '[]']],
+  },
+  {
+    name: 'an erasure on PostgreSQL misses the moved log',
+    tests: REPLACED,
+    grep: 'erased in the database',
+    edits: [['eraseInFiles', 'nodeDisk, files, erased', 'nodeDisk, [], erased']],
   },
 ];
 
