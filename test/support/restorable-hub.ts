@@ -41,9 +41,9 @@ export class RestorableHub {
   private schema = '';
 
   private constructor(
-    readonly deployment: Deployment,
-    private readonly ports: readonly number[],
-    private readonly server: PostgresServer | undefined,
+    public deployment: Deployment,
+    private ports: readonly number[],
+    private server: PostgresServer | undefined,
   ) {}
 
   /** @param server for a deployment on PostgreSQL. Hubs can use one server in turn. */
@@ -84,6 +84,37 @@ export class RestorableHub {
     await this.startMissing();
   }
 
+  /** Stops the hub. The next {@link restore} brings it back as one node of another deployment. */
+  async switchTo(deployment: Deployment, server?: PostgresServer): Promise<void> {
+    await this.keepOnlyFirst();
+    this.deployment = deployment;
+    this.server = server;
+    for (const name of ['hub.key', 'admin.token'])
+      fs.copyFileSync(path.join(this.dataDir, name), path.join(this.folder, name));
+  }
+
+  /** Stops every node, and forgets all but the first. */
+  async keepOnlyFirst(): Promise<void> {
+    await this.stop();
+    this.ports = this.ports.slice(0, 1);
+  }
+
+  /** Adds a node with an empty data directory to a cluster. */
+  async addNode(): Promise<void> {
+    const dataDir = this.getDataDir(this.ports.length);
+    fs.rmSync(dataDir, { recursive: true, force: true });
+    fs.mkdirSync(path.dirname(dataDir), { recursive: true });
+    this.ports = [...this.ports, ...(await freePorts(1))];
+    await Promise.all([this.startMissing({ peers: this.addresses }), this.addPeers(this.addresses.slice(-1))]);
+  }
+
+  /** Stops the last node, which the cluster has removed. */
+  async forgetLastNode(): Promise<void> {
+    await this.nodes.pop()?.kill9();
+    this.ports = this.ports.slice(0, -1);
+    await this.startMissing();
+  }
+
   /** Waits until every running node has the same log. */
   async settle(): Promise<void> {
     if (this.nodes.length < 2) return;
@@ -98,6 +129,12 @@ export class RestorableHub {
     await this.settle();
     const folders = this.server === undefined ? this.nodes.map(({ dataDir }) => dataDir) : [await this.runBackup()];
     return folders.map((folder) => fs.readFileSync(logFile(folder), 'utf8')).join('');
+  }
+
+  /** Returns the lines in the database, or nothing without one. Unlike {@link readLog}, this takes no backup. */
+  async readDatabase(): Promise<string> {
+    const rows = await this.server?.ask<{ line: string }>(`select line from ${this.schema}.entries`);
+    return rows?.map(({ line }) => line).join('\n') ?? '';
   }
 
   copyAuditLog(): string {
@@ -181,13 +218,14 @@ export class RestorableHub {
   /** Converts the restored hub to a cluster, and adds the other nodes. */
   private async growCluster(): Promise<void> {
     this.nodes = [await this.startNode(0, { peers: this.addresses.slice(0, 1) })];
-    const addPeers = async (): Promise<void> => {
-      for (const address of this.addresses.slice(1)) {
-        const add = async () => (await hubCommand(this.dataDir, 'peer', 'add', address)).code === 0;
-        await until(`${address} is added`, add, 60_000);
-      }
-    };
-    await Promise.all([this.startMissing({ peers: this.addresses }), addPeers()]);
+    await Promise.all([this.startMissing({ peers: this.addresses }), this.addPeers(this.addresses.slice(1))]);
+  }
+
+  private async addPeers(addresses: readonly string[]): Promise<void> {
+    for (const address of addresses) {
+      const add = async () => (await hubCommand(this.dataDir, 'peer', 'add', address)).code === 0;
+      await until(`${address} is added`, add, 60_000);
+    }
   }
 
   private async rewindDatabase(backup: string, { auditFile, startsOnlyFirst }: RestoreOptions): Promise<void> {

@@ -6,10 +6,11 @@ import fc from 'fast-check';
 import { git } from '../../support/git';
 import { isPostgresHere } from '../../support/postgres-server';
 import { hasGit } from '../../support/processes';
-import { type Deployment, needsPostgres, rewindsDatabase } from '../../support/restorable-hub';
+import { type Deployment, rewindsDatabase } from '../../support/restorable-hub';
 import { scaled } from '../../support/scale';
 import { Random } from '../simulation/random';
 import { Members } from './members';
+import { COMMAND_STEPS, listHubCommands, playEveryCommand, READ_ONLY_COMMANDS } from './operator-steps';
 import { commitAll } from './repository';
 import { AUDIT_LOGS, ERASURES, RestoredTeam } from './restores';
 import { KINDS, TOPICS } from './texts';
@@ -54,6 +55,7 @@ async function playRounds(world: World, seed: number): Promise<void> {
     world.transcript.push(`--- ${name}`);
     await run();
     await team.checkErasures();
+    await team.checkFiles();
   };
   const playOnDatabase = async (name: string, run: () => unknown): Promise<void> => {
     if (!isDatabase) return;
@@ -95,16 +97,16 @@ async function playRounds(world: World, seed: number): Promise<void> {
   await team.checkCorrections();
 }
 
-async function simulate(deployment: Deployment, seed: number): Promise<void> {
+async function simulate(name: string, deployment: Deployment, seed: number, play = playRounds): Promise<void> {
   const world = new World();
-  const file = `${TRANSCRIPT_FOLDER}/${needsPostgres(deployment) ? 'database' : 'restores'}-${seed}.log`;
+  const file = `${TRANSCRIPT_FOLDER}/${name}-${seed}.log`;
   try {
     await world.start(deployment);
     await world.clone('ada');
     commitAll(world.getFolder('ada'));
     git(world.getFolder('ada'), 'push', '-q', 'origin', 'main');
-    for (const name of ['bob', 'dee'] as const) await world.clone(name);
-    await playRounds(world, seed);
+    for (const folder of ['bob', 'dee'] as const) await world.clone(folder);
+    await play(world, seed);
   } catch (error) {
     assert.fail(`${(error as Error).message}\nEvery command and its output: ${file}`);
   } finally {
@@ -120,15 +122,22 @@ describe("a simulated team's restores (needs Git and a POSIX shell)", function (
     if (!hasGit || process.platform === 'win32' || process.env['CTX_TEAM_TRACE'] !== undefined) this.skip();
   });
 
+  it('have a step for every "ctx hub" command that changes data', () => {
+    assert.deepEqual([...Object.keys(COMMAND_STEPS), ...READ_ONLY_COMMANDS].sort(), listHubCommands().sort());
+  });
+
   for (let run = 0; run < RUNS; run++) {
     const seed = (fc.readConfigureGlobal().seed ?? 1) + run;
     it(`bring back no erased or hidden text, and lose no correction, with seed ${seed}`, () =>
-      simulate('a single hub', seed));
+      simulate('restores', 'a single hub', seed));
+
+    it(`bring back no erased or hidden text through an operator's command, with seed ${seed}`, () =>
+      simulate('commands', 'a single hub', seed, playEveryCommand));
 
     const deployment = seed % 2 === 0 ? 'a database dump' : 'a lagging standby';
     it(`bring back no text or access, and undo no later change, with ${deployment} and seed ${seed}`, function () {
       if (!isPostgresHere) this.skip();
-      return simulate(deployment, seed);
+      return simulate('database', deployment, seed);
     });
   }
 });

@@ -8,7 +8,9 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { git } from '../../support/git';
 import { projectSession } from '../../support/people';
+import { until } from '../../support/processes';
 import { succeeded } from '../../support/projects';
+import type { RestoreOptions } from '../../support/restorable-hub';
 import type { Access, Members } from './members';
 import { FOLDERS } from './model';
 import { pull } from './repository';
@@ -37,6 +39,20 @@ interface Copy {
 const listWords = (texts: readonly { readonly content: string }[]): string[] =>
   texts.flatMap(({ content }) => content.match(/\bw\d+\b/g) ?? []);
 
+/** Reads a running hub's files, which may vanish meanwhile. */
+function readFiles(folder: string): (readonly [string, Buffer])[] {
+  try {
+    return fs.readdirSync(folder, { withFileTypes: true }).flatMap((item) => {
+      const file = path.join(folder, item.name);
+      if (item.isDirectory()) return readFiles(file);
+      return item.isFile() ? [[file, fs.readFileSync(file)] as const] : [];
+    });
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+    return fs.existsSync(folder) ? readFiles(folder) : [];
+  }
+}
+
 export class RestoredTeam {
   /** The erasures that no person has undone. */
   private erasures: readonly Erasure[] = [];
@@ -53,10 +69,11 @@ export class RestoredTeam {
     private readonly members: Members,
   ) {}
 
-  private async readServed(topic: Topic) {
+  /** Returns the versions that a reader gets: those of a topic, or all of them. */
+  async readServed(topic?: Topic) {
     const session = await projectSession(this.world.getReaderFolder(), 'web');
     const { entries } = await session.syncPage({}).finally(() => session.close());
-    return entries.filter(({ content }) => findTopic(content) === topic);
+    return entries.filter(({ content }) => topic === undefined || findTopic(content) === topic);
   }
 
   private rewrite({ dir }: Folder, topic: Topic, change: (entry: string) => string): void {
@@ -169,11 +186,11 @@ export class RestoredTeam {
     this.oldLog = this.copyLog();
   }
 
-  async restore(auditLog: (typeof AUDIT_LOGS)[number]): Promise<void> {
+  async restore(auditLog: (typeof AUDIT_LOGS)[number], options: Partial<RestoreOptions> = {}): Promise<void> {
     if (this.backup === undefined) throw new Error('There is no backup yet');
     const log = { current: this.copyLog(), old: this.oldLog, none: undefined }[auditLog];
     const { hub, transcript } = this.world;
-    transcript.push(await hub.restore(this.backup.file, { auditFile: log?.file, startsOnlyFirst: true }));
+    transcript.push(await hub.restore(this.backup.file, { auditFile: log?.file, startsOnlyFirst: true, ...options }));
     this.members.goBack(this.backup.access, log?.access);
     this.unhiddenWords.clear();
     this.knownErasures = new Set([...this.backup.erasures, ...(log?.erasures ?? [])]);
@@ -182,15 +199,40 @@ export class RestoredTeam {
   }
 
   async checkErasures(): Promise<void> {
-    for (const { kind, topic, words } of this.erasures.filter((erasure) => this.knownErasures.has(erasure))) {
-      const leakedWords = listWords(await this.readServed(topic)).filter((word) => words.includes(word));
+    const served = listWords(await this.readServed());
+    for (const { kind, topic, words } of this.listKnownErasures()) {
+      const leakedWords = served.filter((word) => words.includes(word));
       expectThat(leakedWords.length === 0, `8: text is back after a ${kind}`, `${topic} ${leakedWords.join()}`);
     }
     for (const [topic, words] of this.unhiddenWords) {
-      const served = listWords(await this.readServed(topic));
       const lostWords = words.filter((word) => !served.includes(word));
       expectThat(lostWords.length === 0, '8: an unhide was undone', `${topic} ${lostWords.join()}`);
     }
+  }
+
+  /** Searches every file of every node, and the database, for erased text. A hidden text is still stored. */
+  async checkFiles(): Promise<void> {
+    const { hub } = this.world;
+    const erasures = this.listKnownErasures().filter(({ kind }) => kind !== 'hide');
+    const markers = erasures.flatMap(({ words }) => words.flatMap((word) => [`Says ${word},`, `Also ${word},`]));
+    let leaks: string[] = [];
+    const isClean = async (): Promise<boolean> => {
+      const files = new Map(hub.nodes.flatMap(({ dataDir }) => readFiles(dataDir)));
+      files.set('the database', Buffer.from(await hub.readDatabase()));
+      leaks = [...files].flatMap(([file, bytes]) =>
+        markers.filter((marker) => bytes.includes(marker)).map((marker) => `${file}: ${marker}`),
+      );
+      return leaks.length === 0;
+    };
+    // A node purges its Raft log and its search index after it has answered.
+    await until('no file has erased text', isClean).catch((error: unknown) => {
+      expectThat(leaks.length === 0, "8: erased text is in the hub's files", leaks.join('\n'));
+      throw error;
+    });
+  }
+
+  private listKnownErasures(): Erasure[] {
+    return this.erasures.filter((erasure) => this.knownErasures.has(erasure));
   }
 
   /** Call this after every folder has synced. */

@@ -104,6 +104,12 @@ export class World {
     removeTempDirs();
   }
 
+  /** Stops the hub. The next restore brings it back as another deployment. */
+  async switchTo(deployment: Deployment): Promise<void> {
+    if (needsPostgres(deployment)) this.database ??= await PostgresServer.start();
+    await this.hub.switchTo(deployment, this.database);
+  }
+
   async restartHub(how: 'stop' | 'kill9'): Promise<void> {
     await this.hub.stop(how);
     await this.hub.startMissing();
