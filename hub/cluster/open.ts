@@ -8,7 +8,6 @@ import { isOutOfInodes } from '../../core/machine/files/inodes';
 import { readFreeBytes } from '../data-dir/disk';
 import { BEHIND_MESSAGE, Freshness } from '../engine/freshness';
 import { type LogEngine, createStoreAccessors } from '../engine/log-engine';
-import { recordErasures } from '../engine/record-erasures';
 import { COMMAND_VERSION } from '../state/commands';
 import type { HubState } from '../state/hub-state';
 import type { JoinOptions } from './bootstrap';
@@ -57,8 +56,6 @@ export async function openRaftEngine(options: RaftEngineOptions) {
   try {
     const parts = buildNode(options, node, nodeData);
     const { admin, directory, machine, rejectedEntries, replica, peerMonitor } = parts;
-    recordErasures(parts.state, await nodeData.store.marks());
-    machine.on('lines', (lines) => recordErasures(parts.state, lines));
     connectEvents(parts);
     const peerServer = openPeerServer(parts);
     directory.update(machine.clusterState.members, machine.clusterState.nextId);

@@ -13,6 +13,7 @@ import { dataFiles } from '../data-dir/data-directory';
 import { type Disk, nodeDisk } from '../data-dir/disk';
 import { readMeta } from '../data-dir/meta-file';
 import { readLastAfterWatermark } from '../store/integrity/watermark';
+import { RECOVERED_FOLDER_PREFIX } from '../store/log-copies';
 import { type NodeFile, openNodeData, type NodeData, raftLogFolder, readNodeFile, writeNodeFile } from './node-data';
 import { recoverSegments } from './raft-log/recover';
 import { EMPTY_CONFIGURATION } from './raft/configuration';
@@ -46,7 +47,7 @@ export async function readDataExtent(disk: Disk, folder: string) {
 }
 
 async function copyState(folder: string, now: Date): Promise<string> {
-  const copyDir = path.join(folder, `before-recover-${now.toISOString().replaceAll(/[-:]/g, '')}`);
+  const copyDir = path.join(folder, `${RECOVERED_FOLDER_PREFIX}${now.toISOString().replaceAll(/[-:]/g, '')}`);
   await fsp.mkdir(copyDir, { mode: 0o700 });
   for (const name of ['raft', 'meta.json', 'clients.json', 'clients.known.json']) {
     if ((await nodeDisk.stat(path.join(folder, name))) === undefined) continue;

@@ -8,6 +8,7 @@ import * as z from 'zod';
 import { HubError } from '../../core/base/errors';
 import type { Cursor } from '../../core/model/protocol/log-line';
 import { cursorSchema, parseWithSchema } from '../../core/model/protocol/schemas';
+import { recordErasures } from '../engine/record-erasures';
 import type { ClientTable } from '../state/client-table';
 import { type CommandResult, getEntryKeys } from '../state/commands';
 import { endedSessionSchema } from '../state/ended-sessions';
@@ -124,6 +125,7 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
   redactionCount: number;
   private endedRedactionCount = 0;
   private pendingRedactions: number[] = [];
+  private hasLoadedErasures = false;
   /** A cache of batches that were decoded before their Raft entries were committed. */
   private readonly decodedBatches = new Map<number, { readonly data: Uint8Array; readonly batch: CommandBatch }>();
 
@@ -132,6 +134,7 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
     this.clusterState = deps.cluster;
     this.durableIndex = deps.cluster.index;
     this.redactionCount = deps.isRedacting === true ? 1 : 0;
+    this.on('lines', (lines) => recordErasures(deps.state, lines));
   }
 
   get clients(): ClientTable {
@@ -173,6 +176,10 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
     const batch = cachedBatch?.data === data ? cachedBatch.batch : decodeBatch(data);
 
     const { store, state } = this.deps;
+    // Every node must refuse the same edits, whenever it has started.
+    if (!this.hasLoadedErasures) recordErasures(state, await store.marks());
+    this.hasLoadedErasures = true;
+
     const plan = state.plan(batch.commands, batch.receivedAt, await this.createEntryLookup(batch), batch.seed);
     if (plan.lines.length > 0) await store.append(plan.lines, 'lazily');
 

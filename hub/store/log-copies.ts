@@ -13,6 +13,8 @@ import { readFileChunks } from './integrity/read-chunks';
 import { blankTexts } from './redaction';
 
 export const REPLACED_FOLDER_PREFIX = 'before-restore-';
+/** What `ctx hub recover` has replaced includes the Raft log, but no `entries.jsonl`. */
+export const RECOVERED_FOLDER_PREFIX = 'before-recover-';
 
 export interface ErasedLine {
   readonly origin: string;
@@ -89,4 +91,7 @@ export async function eraseInReplacedLogs(disk: Disk, dataDir: string, erased: r
   const logs = await listReplacedLogs(disk, dataDir);
   await blankInLogs(disk, logs, erased);
   for (const log of logs) await removeRaftTexts(disk, path.join(path.dirname(log), 'raft'));
+  for (const name of await disk.list(dataDir)) {
+    if (name.startsWith(RECOVERED_FOLDER_PREFIX)) await removeRaftTexts(disk, path.join(dataDir, name, 'raft'));
+  }
 }

@@ -133,6 +133,11 @@ const MUTANTS = [
     edits: [['Store.redact', 'this.files.folder, allLocations', 'this.files.folder, []']],
   },
   {
+    name: 'an erasure misses the Raft log that "ctx hub recover" has saved',
+    tests: ['test/integration/cluster/recovered-copy.test.ts'],
+    edits: [['eraseInReplacedLogs', 'name.startsWith(RECOVERED_FOLDER_PREFIX)', 'false']],
+  },
+  {
     name: "an erasure misses a replaced node's Raft log",
     tests: REPLACED,
     grep: 'erased later, with Raft',
