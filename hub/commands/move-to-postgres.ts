@@ -84,7 +84,8 @@ async function moveHub(run: CommandRun<CommandFlags<'engineUrlFile'>>): Promise<
 
 const HELP = `
 Clients don't have to register again. To migrate back to files, run
-"ctx hub backup <dir> --engine-url-file <file>".
+"ctx hub backup <dir> --engine-url-file <file>". A hub that comes from a backup
+lets nobody in until you run "ctx hub confirm-access".
 
 Example:
   $ ctx hub move --data-dir /srv/ctx --engine-url-file /etc/ctx/database.url

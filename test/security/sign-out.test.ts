@@ -88,7 +88,7 @@ onEachLayout('signing out', (getLayout) => {
     if (hubs.length > 1) return;
     await hubs[0].stop();
     fs.rmSync(auditFile);
-    assert.equal((await hubCommand(first.dataDir, 'restore', backup, '--yes')).code, 0);
+    assert.equal((await hubCommand(first.dataDir, 'restore', backup, '--yes', '--confirm-access')).code, 0);
     await restart();
     await assertOnlyEnded(hubs[0]);
   });

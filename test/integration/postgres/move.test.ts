@@ -75,6 +75,7 @@ story('file → PostgreSQL → file (not run where there is none: install the pa
     assert.deepEqual(logEntries(target)[2]?.meta, draft.meta);
     assert.ok(fs.existsSync(path.join(target, 'audit.jsonl')), 'with the audit log of this machine');
 
+    assert.equal((await hubCommand(target, 'confirm-access')).code, 0);
     const back = await openHub('beta', target);
     const own = await openSession({ address: back.hub.address, token });
     assert.deepEqual((await own.status()).head, head);
