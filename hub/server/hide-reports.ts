@@ -5,7 +5,7 @@ import { isAdoptionEntry } from '../../core/model/entry/adoption-id';
 import { entryKey, getTitle } from '../../core/model/entry/entry';
 import { canRead } from '../../core/model/protocol/read-access';
 import type { HiddenUpdate, HideNotice } from '../../core/model/protocol/responses';
-import type { HiddenEntries } from '../engine/hidden-entries';
+import { type HideContext, readEntries, type VersionState } from '../engine/hide-versions';
 import type { Hide } from '../engine/hides';
 import { parseStoredEntry } from '../store/log-reader';
 import type { Identity } from './authenticator';
@@ -16,7 +16,7 @@ import type { HubContext } from './hub-context';
 const MAX_LISTED = 100;
 const MAX_TITLE_LENGTH = 200;
 
-const compareTimes = (a: Hide, b: Hide): number => Date.parse(a.at) - Date.parse(b.at);
+const compareTimes = (a: Pick<Hide, 'at'>, b: Pick<Hide, 'at'>): number => Date.parse(a.at) - Date.parse(b.at);
 
 /** Returns the key of the earliest version that the marks know of. */
 function findFirstKey(hides: ReadonlyMap<string, Hide>, hide: Hide, known: Map<string, string>): string {
@@ -32,59 +32,63 @@ function findFirstKey(hides: ReadonlyMap<string, Hide>, hide: Hide, known: Map<s
   return firstKey;
 }
 
-interface HiddenEntry {
-  /** That of its first version. */
-  readonly id: string;
-  /** The versions that were hidden since it was last unhidden, oldest first. */
-  readonly versions: readonly Hide[];
-}
+/** Describes the caller's first version among those that were hidden since readers last got the entry. */
+async function findNotice(
+  { engine, hiddenEntries }: HideContext,
+  caller: Identity,
+  entry: readonly VersionState[],
+): Promise<HideNotice | undefined> {
+  const versions = entry.filter(({ isErased }) => !isErased).sort(compareTimes);
+  const readable = versions.findLast(({ isHidden }) => !isHidden);
+  for (const state of versions) {
+    if (!state.isHidden || (readable !== undefined && compareTimes(state, readable) <= 0)) continue;
+    const line = await engine.find(state);
+    const version = line && parseStoredEntry(line);
+    if (version === undefined || !isOwnClient(caller, version.client) || isAdoptionEntry(version)) continue;
 
-/** Lists the entries whose newest version is hidden. */
-function listHiddenEntries(hiddenEntries: HiddenEntries, isSelected: (hide: Hide) => boolean): HiddenEntry[] {
-  const { hides } = hiddenEntries;
-  const selected = [...hides.values()].filter((hide) => isSelected(hide) && !hiddenEntries.isRedacted(hide));
-  const firstKeys = new Map<string, string>();
-  const entries: HiddenEntry[] = [];
-  for (const [key, all] of groupBy(selected.sort(compareTimes), (hide) => findFirstKey(hides, hide, firstKeys))) {
-    const unhidden = all.findLast(({ isHidden }) => !isHidden);
-    const versions = all.filter((hide) => hide.isHidden && (!unhidden || compareTimes(hide, unhidden) >= 0));
-    if (versions.length > 0) entries.push({ id: key.slice(key.indexOf('/') + 1), versions });
+    const { id } = entry.find(({ supersedes }) => supersedes === undefined) ?? state;
+    const title = getTitle(version.content).slice(0, MAX_TITLE_LENGTH);
+    // A later version has no reason, so editing an entry is no way to learn it.
+    const reason = hiddenEntries.hides.get(entryKey(state))?.details.reason;
+    return { id, type: state.type, title, at: state.at, reason };
   }
-  return entries;
+  return undefined;
 }
 
-/** Lists the hidden entries of the caller's project that the caller has written a version of. */
-export async function listHideNotices({ engine, hiddenEntries }: HubContext, caller: Identity): Promise<HideNotice[]> {
+/** Lists the hidden entries of the caller's project that the caller has written a version of, newest first. */
+export async function listHideNotices(context: HideContext, caller: Identity): Promise<HideNotice[]> {
   if (caller.kind !== 'client') return [];
+  const hides = [...context.hiddenEntries.hides.values()];
+  const inProject = hides.filter(({ origin, isHidden }) => isHidden && origin === caller.project);
   const notices: HideNotice[] = [];
-  const entries = listHiddenEntries(hiddenEntries, ({ origin }) => origin === caller.project);
-  for (const { id, versions } of entries.reverse()) {
-    for (const hide of versions) {
-      const line = await engine.find(hide);
-      const version = line && parseStoredEntry(line);
-      if (version === undefined || !isOwnClient(caller, version.client) || isAdoptionEntry(version)) continue;
-      // A later version has no reason, so editing an entry is no way to learn it.
-      const title = getTitle(version.content).slice(0, MAX_TITLE_LENGTH);
-      notices.push({ id, type: hide.type, title, at: hide.at, reason: hide.details.reason });
-      break;
-    }
+  for (const entry of await readEntries(context, inProject.sort(compareTimes).reverse())) {
+    const notice = await findNotice(context, caller, entry);
+    if (notice !== undefined) notices.push(notice);
     if (notices.length === MAX_LISTED) break;
   }
   return notices;
 }
 
-/** @returns undefined if there are none, or if the caller isn't an operator */
+/**
+ * Lists the hidden entries that have a new version.
+ * @returns undefined if there are none, or if the caller isn't an operator
+ */
 export function listHiddenUpdates(
   { hiddenEntries, auth }: Pick<HubContext, 'hiddenEntries' | 'auth'>,
   caller: Identity,
 ): HiddenUpdate[] | undefined {
   if (caller.kind !== 'control' && caller.role !== 'operator') return undefined;
   const readFilter = auth.getReadFilter(caller);
+  const { hides } = hiddenEntries;
+  const versions = [...hides.values()].filter((hide) => canRead(readFilter, hide) && !hiddenEntries.isRedacted(hide));
+  const firstKeys = new Map<string, string>();
   const updates: HiddenUpdate[] = [];
-  for (const { id, versions } of listHiddenEntries(hiddenEntries, (hide) => canRead(readFilter, hide))) {
-    const newest = versions.at(-1);
-    const sequence = newest?.details.cause === 'later' ? hiddenEntries.findSequence(newest) : undefined;
-    if (newest !== undefined && sequence !== undefined) updates.push({ origin: newest.origin, id, sequence });
+  for (const [key, entry] of groupBy(versions.sort(compareTimes), (hide) => findFirstKey(hides, hide, firstKeys))) {
+    const newest = entry.at(-1);
+    if (newest?.isHidden !== true || newest.details.cause !== 'later') continue;
+    const { origin } = newest;
+    const sequence = hiddenEntries.findSequence(newest);
+    if (sequence !== undefined) updates.push({ origin, id: key.slice(origin.length + 1), sequence });
   }
   return updates.length === 0 ? undefined : updates.slice(-MAX_LISTED);
 }

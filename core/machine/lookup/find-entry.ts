@@ -194,7 +194,9 @@ export async function lookUpEntries(
 
     // 4. The ID of a first version that was retracted or hidden.
     const successors = candidates.filter(({ supersedes }) => supersedes === id);
-    if (new Set(successors.map(({ origin }) => origin)).size === 1) return successors[0];
+    const [successor] = successors;
+    if (successor !== undefined && successors.every(({ origin }) => origin === successor.origin))
+      return (await withNewestVersion(source, successor)).entry;
     if (requiresFullId) return undefined;
 
     // 5. The start of an ID, or else its end.

@@ -117,7 +117,7 @@ const MUTANTS = [
     name: 'hides: a teammate is told the reason',
     tests: HIDE_REPORTS,
     grep: 'reported to its author',
-    edits: [['listHideNotices', '!isOwnClient(caller, version.client)', 'false']],
+    edits: [['findNotice', '!isOwnClient(caller, version.client)', 'false']],
   },
   {
     name: "hides: a cache keeps a user's hidden notes",

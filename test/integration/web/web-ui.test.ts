@@ -447,6 +447,19 @@ describe('the web UI', () => {
     assert.ok(![audit, hub.process.stderr()].some((text) => text.includes(code)));
   });
 
+  it("leads an operator to a hidden entry's new version, and asks before it unhides the earlier ones", async () => {
+    await share('billing', [shared('gossip', { content: 'Carol broke the build' })]);
+    const page = await operator();
+    const body = JSON.stringify({ kind: 'mark', mark: 'hidden', reason: '', of: { origin: 'billing', id: 'gossip' } });
+    await page.evaluate((text) => fetch('/v1/hub', { method: 'POST', body: text }).then(({ ok }) => ok), body);
+    await share('billing', [shared('gossip-2', { content: 'A script broke the build', supersedes: 'gossip' })]);
+    await open(page, '/hub');
+    await page.getByRole('link', { name: 'new version' }).click();
+    await page.getByRole('button', { name: 'Unhide', exact: true }).click();
+    await page.getByRole('button', { name: 'Unhide all versions' }).click();
+    await page.getByText('Readers have all versions.').waitFor();
+  });
+
   it('lets only operators hide, unhide and redact an entry', async () => {
     await share('billing', [shared('leak', { content: 'The password is on the wall' })]);
     const page = await operator();

@@ -7,7 +7,10 @@ import { appendMark } from '../../../../hub/engine/erase-notes';
 import { HiddenEntries } from '../../../../hub/engine/hidden-entries';
 import { hideLaterVersions, markArrivedEntries } from '../../../../hub/engine/later-versions';
 import type { LogEngine } from '../../../../hub/engine/log-engine';
+import { LogSummary } from '../../../../hub/engine/log-summary';
 import { markEntries, OPERATOR } from '../../../../hub/engine/mark-entries';
+import type { Identity } from '../../../../hub/server/authenticator';
+import { listHideNotices } from '../../../../hub/server/hide-reports';
 import { diskWith, openOn } from '../../../fault-injection/simulation/stopped-stores';
 import { entry, publish } from '../../../support/entries';
 
@@ -96,7 +99,11 @@ describe('a hide', () => {
   it('whose mark lacks `parents` leaves the correction that readers got, and covers a new edit', async () => {
     const stored = { kind: 'hidden', origin: 'alpha', type: version(1).type, ids: ['v1', 'v2'] } as const;
     await appendMark(engine, { origin: 'alpha', client: 'operator', content: 'hidden', mark: stored });
+    const context = { engine, hiddenEntries, summary: new LogSummary(engine) };
+    const ada = { kind: 'client', project: 'alpha', client: 'ada@laptop' } as Identity;
+    assert.equal((await listHideNotices(context, ada)).length, 1);
     await engine.propose(publish(version(3)));
+    assert.deepEqual(await listHideNotices(context, ada), []);
     await share(version(3), version(4), entry('stale', { supersedes: 'v2' }));
     assert.equal(await listReadable(), 'v3 v4');
   });
