@@ -89,6 +89,7 @@ export class RestorableHub {
     await this.keepOnlyFirst();
     this.deployment = deployment;
     this.server = server;
+    if (server === undefined) return;
     for (const name of ['hub.key', 'admin.token'])
       fs.copyFileSync(path.join(this.dataDir, name), path.join(this.folder, name));
   }

@@ -1,6 +1,6 @@
 /**
  * An operator runs every `ctx hub` command that changes data, in a random order, on a hub that has erased and hidden
- * entries and has lost edits of them. The hub is a single node first, then a cluster, and then moves to PostgreSQL.
+ * entries and has lost edits of them. The hub is a cluster first, then on PostgreSQL, and then a single node.
  */
 
 import assert from 'node:assert/strict';
@@ -116,7 +116,8 @@ interface Step {
 
 const SINGLE: readonly Deployment[] = ['a single hub'];
 const CLUSTER: readonly Deployment[] = ['Raft'];
-const ALL: readonly Deployment[] = ['a single hub', 'Raft', 'PostgreSQL'];
+/** In the order in which they are played. The single hub is last, because a repaired log can't become a cluster's. */
+const ALL: readonly Deployment[] = ['Raft', 'PostgreSQL', 'a single hub'];
 
 async function importJournal(operator: Operator): Promise<void> {
   const journal = operator.writeJournal(path.join(tempDir('ctx-journal'), 'journal.jsonl'));

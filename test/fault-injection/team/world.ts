@@ -107,7 +107,7 @@ export class World {
   /** Stops the hub. The next restore brings it back as another deployment. */
   async switchTo(deployment: Deployment): Promise<void> {
     if (needsPostgres(deployment)) this.database ??= await PostgresServer.start();
-    await this.hub.switchTo(deployment, this.database);
+    await this.hub.switchTo(deployment, needsPostgres(deployment) ? this.database : undefined);
   }
 
   async restartHub(how: 'stop' | 'kill9'): Promise<void> {
