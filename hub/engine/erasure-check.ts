@@ -45,9 +45,6 @@ function hasSameText({ content, meta }: AcceptedEntry, stored: StoredVersion): b
   return stored.contentHash === hashContent(sha256, content);
 }
 
-/** Limits the lookups in the log for one new version. */
-const MAX_EARLIER_VERSIONS = 100;
-
 /** Checks one batch. It remembers how the stored versions are linked, but not their texts, which may be large. */
 export class ErasureCheck {
   private readonly batch: ReadonlyMap<string, AcceptedEntry>;
@@ -119,22 +116,35 @@ export class ErasureCheck {
     return repeatError ?? earlyEditError;
   }
 
-  /** Rejects a version that has the exact text of an erased one before it. */
+  /**
+   * Rejects a version that has the exact text of an erased version of its entry. Their IDs can differ even if they follow
+   * the same version, because the project's salt may have changed.
+   */
   private async findRepeatedText(version: AcceptedEntry): Promise<HubError | undefined> {
-    const { origin, supersedes } = version;
-    let isRepeated = false;
-    let firstId = supersedes;
-    for (let id = supersedes, count = 0; id !== undefined && count < MAX_EARLIER_VERSIONS; count++) {
-      const stored = await this.findStored({ origin, id });
-      const earlier = stored ?? this.batch.get(entryKey({ origin, id }));
-      if (earlier === undefined) break;
-      const isErased = stored !== undefined && this.log.hiddenEntries.isRedacted({ origin, id });
-      if (isErased && hasSameText(version, stored)) isRepeated = true;
-      firstId = id;
-      id = earlier.supersedes;
+    const { origin } = version;
+    const { hiddenEntries, summary } = this.log;
+    for (const key of await summary.findVersions(this.findBaseKey(version))) {
+      const name = { origin, id: key.slice(origin.length + 1) };
+      const erased = hiddenEntries.isRedacted(name) ? await this.findStored(name) : undefined;
+      if (erased === undefined || !hasSameText(version, erased)) continue;
+      const problem = `This text of entry ${await this.findFirstId(name)} was retracted.`;
+      return new HubError('invalid', `${problem} Correct it, then share it again.`);
     }
-    if (!isRepeated) return undefined;
-    return new HubError('invalid', `This text of entry ${firstId} was retracted. Correct it, then share it again.`);
+    return undefined;
+  }
+
+  /** Follows a version back through the batch, to the first one that the batch lacks or begins with. */
+  private findBaseKey({ origin, id }: VersionName): string {
+    // The set grows during the loop, and ends a cycle.
+    const ids = new Set([id]);
+    for (const current of ids) ids.add(this.batch.get(entryKey({ origin, id: current }))?.supersedes ?? current);
+    return entryKey({ origin, id: [...ids].at(-1) ?? id });
+  }
+
+  private async findFirstId({ origin, id }: VersionName): Promise<string> {
+    const ids = new Set([id]);
+    for (const current of ids) ids.add((await this.findStored({ origin, id: current }))?.supersedes ?? current);
+    return [...ids].at(-1) ?? id;
   }
 
   private async findStored(version: VersionName): Promise<StoredVersion | undefined> {

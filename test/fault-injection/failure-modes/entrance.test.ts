@@ -166,6 +166,17 @@ function defineTests(deployment: Deployment): void {
     assert.deepEqual(await listServed('old-hidden'), ['old-hidden-3', 'old-hidden-1', 'old-hidden-2']);
   });
 
+  it("rejects an erased edit's text under another ID, as a clone with another salt sends it", async () => {
+    const edit = leaking('salt-2', { supersedes: 'salt-1', client: 'ada@laptop' });
+    await importAll(entry('salt-1', { client: 'bob@desk' }), edit);
+    await asAda((session) => session.mark({ mark: 'redacted', reason: '', of: { origin: 'alpha', id: edit.id } }));
+
+    const correction = entry('salt-clean', { supersedes: 'salt-1' });
+    const report = await importAll({ ...edit, id: 'salt-again', timestamp: LATER }, correction);
+    assert.deepEqual(listLeftOut(report), ['salt-again']);
+    assert.deepEqual(await listServed('salt-'), ['salt-1', 'salt-clean']);
+  });
+
   if (deployment !== 'a single hub') return;
 
   it("erases an entry's discarded edits with it, and no other discarded entry", async () => {
