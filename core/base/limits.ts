@@ -13,6 +13,8 @@ export const MAX_MARK_IDS = 256;
 export const MAX_SYNC_IDS = 256;
 /** The maximum length of a mark's reason, in characters. */
 export const MAX_REASON_LENGTH = 1_000;
+/** The maximum length of a reply, in characters. */
+export const MAX_REPLY_LENGTH = 10_000;
 export const MAX_ID_LENGTH = 128;
 export const MAX_META_VALUE_BYTES = 256;
 export const MAX_PROJECT_LENGTH = 64;

@@ -3,6 +3,7 @@
 import { HubError } from '../../core/base/errors';
 import { entryKey, type EntryName } from '../../core/model/entry/entry';
 import { encodeMark } from '../../core/model/entry/mark-form';
+import type { ReplyText } from '../../core/model/entry/notes';
 import { toSafeName } from '../../core/model/entry/untrusted-text';
 import type { VersionName } from '../../core/model/lifecycle/lifecycle';
 import { canRead, type ReadFilter } from '../../core/model/protocol/read-access';
@@ -71,14 +72,14 @@ export async function storeReply(
   context: NoteContext,
   hiddenSequences: ReadonlySet<number>,
   version: EntryName,
-  text: string,
+  { text, format }: ReplyText,
 ): Promise<{ readonly sequence: number; readonly repeated?: true }> {
   await checkTakesNotes(context, hiddenSequences, version);
   const sameReply = await findSameReply(context, version, text);
   if (sameReply !== undefined) return { sequence: sameReply.sequence, repeated: true };
 
   const { origin, type, id } = version;
-  const mark = encodeMark({ kind: 'reply', origin, type, ids: [id] });
+  const mark = encodeMark({ kind: 'reply', origin, type, ids: [id], format });
   const sequence = await appendMark(context.engine, { origin, client: context.author.client, content: text, mark });
   await eraseLateNote(context, version);
   return { sequence };

@@ -71,9 +71,9 @@ export const ADMIN_REQUESTS: { readonly [K in AdminRequestKind]: AdminRequestRul
   reply: {
     permissions: WRITERS,
     cost: 5,
-    handle: async ({ entryMarker }, { to, text }, caller) => ({
+    handle: async ({ entryMarker }, { to, text, format }, caller) => ({
       kind: 'replied',
-      ...(await entryMarker.reply(to, text, caller)),
+      ...(await entryMarker.reply(to, { text, format }, caller)),
     }),
   },
   note_erase: {

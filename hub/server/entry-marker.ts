@@ -8,6 +8,7 @@
 
 import { HubError, onHubError } from '../../core/base/errors';
 import { entryKey, type EntryName, type StoredEntry } from '../../core/model/entry/entry';
+import type { ReplyText } from '../../core/model/entry/notes';
 import { parseReplyText } from '../../core/model/protocol/reply-text';
 import type { MarkRequest } from '../../core/model/protocol/requests';
 import type { GuideMarkReport, MarkReport } from '../../core/model/protocol/responses';
@@ -109,11 +110,11 @@ export class EntryMarker {
   }
 
   /** @throws HubError see {@link storeReply} */
-  async reply(version: EntryName, input: string, identity: Identity): ReturnType<typeof storeReply> {
+  async reply(version: EntryName, input: ReplyText, identity: Identity): ReturnType<typeof storeReply> {
     const { hiddenEntries, audit } = this.context;
-    const text = parseReplyText(input);
+    const reply = { ...input, text: parseReplyText(input.text) };
     const actor = getAuditName(identity);
-    const store = () => storeReply(this.toNoteContext(identity), hiddenEntries.sequences, version, text);
+    const store = () => storeReply(this.toNoteContext(identity), hiddenEntries.sequences, version, reply);
     const result = await this.userQueue.run(actor, store);
     audit.note('mark', { by: actor, mark: 'reply', count: 1, origin: version.origin, entry_id: version.id });
     return result;

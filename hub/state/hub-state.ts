@@ -291,7 +291,7 @@ class BatchPlanner {
       return { kind: 'marked', sequence: existingMark.sequence };
     }
 
-    const { kind, origin, type, ids, notes, restates, awaited, parents, note_ids, person } = decodeMark(
+    const { kind, origin, type, ids, notes, restates, awaited, parents, note_ids, person, format } = decodeMark(
       stampedMark.mark,
     );
     const conflict = takesIds === true ? this.addPlaceholders(stampedMark) : undefined;
@@ -315,6 +315,7 @@ class BatchPlanner {
       ...(parents && { parents }),
       ...(note_ids && { note_ids }),
       ...(person !== undefined && { person }),
+      ...(format && { format }),
     };
     const mark = encodeMark({ kind, origin, type, ids, sequences, ...details });
     const content = encodeJsonString(stampedMark.content);

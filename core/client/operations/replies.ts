@@ -26,7 +26,7 @@ async function request<T>({ paths, options }: LoadedProject, send: (session: Hub
   return withSession(session, send);
 }
 
-/** Replies to an entry's newest shared version. */
+/** Replies to an entry's newest shared version, in Markdown. */
 export async function sendReply(loaded: LoadedProject, entry: EntryView, input: string): Promise<SentReply> {
   const text = parseReplyText(input);
   const name = getFirstVersionName(entry, loaded.project);
@@ -34,7 +34,9 @@ export async function sendReply(loaded: LoadedProject, entry: EntryView, input: 
   if (history === undefined) throw new HubError('bad_data', "This entry isn't on the hub, so it takes no replies.");
 
   const { origin, type, id } = history.newest;
-  const { sequence, repeated } = await request(loaded, (session) => session.reply({ origin, type, id }, text));
+  const { sequence, repeated } = await request(loaded, (session) =>
+    session.reply({ origin, type, id }, text, 'markdown'),
+  );
   return { sequence, isRepeated: repeated === true };
 }
 

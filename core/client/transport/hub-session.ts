@@ -10,7 +10,7 @@ import { formatSeconds } from '../../base/program-io';
 import type { MirrorLabels } from '../../machine/cache-db/entry-cache';
 import { raceAbort, withTimeout } from '../../machine/deadline';
 import { asHubError } from '../../machine/files/file-errors';
-import type { EntryName, PublishedEntry } from '../../model/entry/entry';
+import type { EntryName, PublishedEntry, ReplyFormat } from '../../model/entry/entry';
 import { escapeLine } from '../../model/entry/untrusted-text';
 import { parseHubAddress } from '../../model/protocol/hub-address';
 import type { Cursor } from '../../model/protocol/log-line';
@@ -382,8 +382,12 @@ export class HubSession {
     return this.request({ kind: 'mark', ...body }, 'marked');
   }
 
-  reply(to: EntryName, text: string): Promise<{ readonly sequence: number; readonly repeated?: boolean | undefined }> {
-    return this.request({ kind: 'reply', to, text }, 'replied');
+  reply(
+    to: EntryName,
+    text: string,
+    format?: ReplyFormat,
+  ): Promise<{ readonly sequence: number; readonly repeated?: boolean | undefined }> {
+    return this.request({ kind: 'reply', to, text, format }, 'replied');
   }
 
   eraseNote(sequence: number): Promise<MarkReport> {

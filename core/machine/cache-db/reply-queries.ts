@@ -1,6 +1,6 @@
 /** Reads replies from the cache: those on an entry, and those that a user is told of. */
 
-import { getPersonName, REPOSITORY_CLIENT_PREFIX } from '../../model/entry/entry';
+import { getPersonName, type ReplyFormat, REPOSITORY_CLIENT_PREFIX } from '../../model/entry/entry';
 import { toMention } from '../../model/entry/mentions';
 import type { EntryNotes, Note } from '../../model/entry/notes';
 import type { VersionName, Versions } from '../../model/lifecycle/lifecycle';
@@ -19,6 +19,8 @@ export interface ReplyRange {
   /** In UTC with milliseconds, like the hub's times. Empty for any time. */
   readonly since: string;
 }
+
+type ReplyRow = [sequence: number, client: string, at: string, text: string, format: ReplyFormat | null];
 
 const IN_RANGE = `replies.sequence > ? and replies.sequence not ${IN_LIST} and (? = '' or at >= ?)`;
 const ON_ENTRY = `origin = ? and version_id ${IN_LIST} and type ${IN_LIST}`;
@@ -72,14 +74,15 @@ export class ReplyQueries {
 
   /** Selects replies, oldest first. They come as one JSON text, because WebAssembly's SQLite is slow to pass many rows. */
   private select(condition: string, ...values: readonly SqlValue[]): Note[] {
-    const query = `select json_group_array(json_array(sequence, client, at, text)) list from replies where ${condition}`;
-    const rows = JSON.parse(String(this.sql.all(query, ...values)[0]?.['list'])) as [number, string, string, string][];
-    const replies = rows.map(([sequence, client, at, text]): Note => ({
+    const query = `select json_group_array(json_array(sequence, client, at, text, format)) list from replies where ${condition}`;
+    const rows = JSON.parse(String(this.sql.all(query, ...values)[0]?.['list'])) as ReplyRow[];
+    const replies = rows.map(([sequence, client, at, text, format]): Note => ({
       sequence,
       kind: 'reply',
       client,
       at,
       text,
+      ...(format !== null && { format }),
       isOpen: false,
     }));
     return replies.sort((a, b) => a.sequence - b.sequence);

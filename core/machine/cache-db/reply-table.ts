@@ -1,12 +1,12 @@
 /** Stores the cache's replies. A reply is a note that changes nothing about its entry. */
 
-import { MAX_REASON_LENGTH } from '../../base/limits';
+import { MAX_REPLY_LENGTH } from '../../base/limits';
 import { type EntryType, getPersonName } from '../../model/entry/entry';
 import type { Note } from '../../model/entry/notes';
 import type { SequencedMark } from '../../model/sync/validate-incoming';
 import type { SqlRow, Sqlite } from '../database/sqlite';
 
-export interface CachedReply extends Pick<Note, 'sequence' | 'client' | 'at' | 'text'> {
+export interface CachedReply extends Pick<Note, 'sequence' | 'client' | 'at' | 'text' | 'format'> {
   /** The ID of its line in the log. */
   readonly id: string;
   readonly origin: string;
@@ -16,9 +16,10 @@ export interface CachedReply extends Pick<Note, 'sequence' | 'client' | 'at' | '
 
 export const IN_LIST = 'in (select value from json_each(?))';
 
-function insertReply(sql: Sqlite, { sequence, id, origin, versionId, type, client, at, text }: CachedReply): void {
-  const values = [sequence, id, origin, versionId, type, client, getPersonName(client), at, text];
-  sql.run('insert or replace into replies values (?, ?, ?, ?, ?, ?, ?, ?, ?)', ...values);
+function insertReply(sql: Sqlite, reply: CachedReply): void {
+  const { sequence, id, origin, versionId, type, client, at, text, format = null } = reply;
+  const values = [sequence, id, origin, versionId, type, client, getPersonName(client), at, text, format];
+  sql.run('insert or replace into replies values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)', ...values);
 }
 
 export function insertReplies(sql: Sqlite, replies: readonly CachedReply[]): void {
@@ -35,7 +36,8 @@ export function deleteVersionReplies(sql: Sqlite, origin: string, versionIds: re
 }
 
 export function storeReply(sql: Sqlite, mark: SequencedMark, versionId: string): void {
-  const text = mark.reason.slice(0, MAX_REASON_LENGTH);
+  // A hub refuses a longer reply, so this cuts only what a faulty one sends.
+  const text = mark.reason.slice(0, MAX_REPLY_LENGTH);
   if (text.trim() !== '') insertReply(sql, { ...mark, versionId, text });
 }
 
@@ -48,6 +50,7 @@ const toCachedReply = (row: SqlRow): CachedReply => ({
   client: String(row['client']),
   at: String(row['at']),
   text: String(row['text']),
+  ...(row['format'] === 'markdown' && { format: 'markdown' }),
 });
 
 export const selectAllReplies = (sql: Sqlite): CachedReply[] => sql.all('select * from replies').map(toCachedReply);

@@ -91,7 +91,8 @@ const STATEMENTS = `
     client text not null,
     person text not null,
     at text not null,
-    text text not null
+    text text not null,
+    format text
   );
   create index if not exists replies_by_version on replies (origin, version_id, type, person);
   create index if not exists mentioning_replies on replies (sequence) where ${MENTIONING_CONDITION};

@@ -76,6 +76,9 @@ export const changesFlag = (kind: Mark['kind']): kind is FlagChange => kind === 
 /** Whether a mark is a flag, an answer or a reply. A note doesn't change which entries readers get. */
 export const isNoteKind = (kind: Mark['kind']): kind is FlagChange | 'reply' => kind === 'reply' || changesFlag(kind);
 
+/** How a reply's text is read. A reply without a format is plain text. */
+export type ReplyFormat = 'markdown';
+
 /** A mark set by a reader to report that an entry is outdated or wrong. */
 export interface Flag {
   readonly kind: FlagKind;
@@ -121,12 +124,14 @@ export interface Mark {
   readonly note_ids?: readonly string[];
   /** In a `hidden` or `shown` mark, the user whose entries the operator has selected. Readers don't get it. */
   readonly person?: string;
+  /** Only for a reply. */
+  readonly format?: ReplyFormat | undefined;
 }
 
 /** A mark as a line has it. See `mark-form.ts`. */
-export interface StoredMark extends Mark {
+export interface StoredMark extends Omit<Mark, 'format'> {
   readonly kind: MarkKind;
-  readonly reply?: { readonly to: string };
+  readonly reply?: { readonly to: string; readonly format?: string };
 }
 
 const isObject = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null;

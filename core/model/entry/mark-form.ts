@@ -9,12 +9,14 @@ import type { Mark, StoredMark } from './entry';
 export function decodeMark(stored: StoredMark): Mark {
   const { kind, origin, type, reply } = stored;
   if (kind !== 'unflagged' || reply === undefined) return stored;
-  return { kind: 'reply', origin, type, ids: [reply.to] };
+  // A reply in an unknown format is still readable as plain text.
+  return { kind: 'reply', origin, type, ids: [reply.to], ...(reply.format === 'markdown' && { format: reply.format }) };
 }
 
 /** The order of the fields is part of a line's digest. */
 export function encodeMark(mark: Mark): StoredMark {
   if (mark.kind !== 'reply') return { ...mark, kind: mark.kind };
-  const { origin, type, ids, sequences } = mark;
-  return { kind: 'unflagged', origin, type, ids: [], ...(sequences && { sequences: [] }), reply: { to: ids[0] ?? '' } };
+  const { origin, type, ids, sequences, format } = mark;
+  const reply = { to: ids[0] ?? '', ...(format && { format }) };
+  return { kind: 'unflagged', origin, type, ids: [], ...(sequences && { sequences: [] }), reply };
 }

@@ -2,7 +2,7 @@
 
 import { MAX_REASON_LENGTH } from '../../base/limits';
 import { pluralize } from '../../base/units';
-import { type FlagChange, getPersonName } from './entry';
+import { type FlagChange, getPersonName, type ReplyFormat } from './entry';
 import { escapeLine, toSafeName } from './untrusted-text';
 
 export type NoteKind = FlagChange | 'reply';
@@ -14,11 +14,15 @@ export interface Note {
   readonly client: string;
   /** When the hub received it (RFC 3339). Empty if `sequence` is 0. */
   readonly at: string;
-  /** Untrusted plain text. Empty if there is none, or it was erased. */
+  /** Untrusted text. Empty if there is none, or it was erased. */
   readonly text: string;
+  /** Absent for plain text. Only a reply can have a format. */
+  readonly format?: ReplyFormat | undefined;
   /** Whether it is a flag that nothing has answered yet. */
   readonly isOpen: boolean;
 }
+
+export type ReplyText = Pick<Note, 'text' | 'format'>;
 
 export interface EntryNotes {
   /** The newest notes, oldest first. */

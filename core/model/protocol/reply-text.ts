@@ -1,7 +1,7 @@
 /** Checks a reply's text. The client does so before it sends one, and the hub before it stores one. */
 
 import { HubError } from '../../base/errors';
-import { MAX_REASON_LENGTH } from '../../base/limits';
+import { MAX_REPLY_LENGTH } from '../../base/limits';
 import { checkContent, normalizeContent } from '../entry/entry';
 import { findSecret } from './secret-scanner';
 
@@ -12,8 +12,8 @@ import { findSecret } from './secret-scanner';
 export function parseReplyText(input: string): string {
   const text = normalizeContent(input).trim();
   if (text === '') throw new HubError('invalid', 'The reply is empty. Nothing was sent.');
-  if (text.length > MAX_REASON_LENGTH) {
-    const problem = `The reply has ${text.length} characters, and the limit is ${MAX_REASON_LENGTH}. Nothing was sent.`;
+  if (text.length > MAX_REPLY_LENGTH) {
+    const problem = `The reply has ${text.length} characters, and the limit is ${MAX_REPLY_LENGTH}. Nothing was sent.`;
     throw new HubError('invalid', problem, { advice: 'Shorten it, or link to a longer text.' });
   }
   checkContent(text);

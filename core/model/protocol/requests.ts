@@ -5,6 +5,7 @@ import {
   MAX_BATCH_ENTRIES,
   MAX_MARK_IDS,
   MAX_REASON_LENGTH,
+  MAX_REPLY_LENGTH,
   MAX_SUBSCRIBED_PROJECTS,
   MAX_SYNC_IDS,
 } from '../../base/limits';
@@ -72,7 +73,7 @@ export const stampedMarkSchema = z.object({
       ids: z.array(z.string()).max(MAX_MARK_IDS),
       notes: z.array(erasedNoteSchema).min(1).max(MAX_MARK_IDS).exactOptional(),
       restates: z.object({ sequence: z.int().min(1), at: z.string() }).exactOptional(),
-      reply: z.object({ to: z.string() }).exactOptional(),
+      reply: z.object({ to: z.string(), format: z.string().exactOptional() }).exactOptional(),
       awaited: z.array(z.string()).min(1).max(MAX_MARK_IDS).exactOptional(),
       parents: z.array(z.string()).max(MAX_MARK_IDS).exactOptional(),
       person: z.string().exactOptional(),
@@ -160,7 +161,8 @@ const requestSchemas = [
   z.object({
     ...envelopeFields('reply'),
     to: z.strictObject({ origin: z.string(), type: z.enum(ENTRY_TYPES), id: z.string() }),
-    text: z.string().max(MAX_REASON_LENGTH),
+    text: z.string().max(MAX_REPLY_LENGTH),
+    format: z.literal('markdown').optional(),
   }),
   /** Erases one of the user's own replies, flags or answers. */
   z.object({ ...envelopeFields('note_erase'), sequence: z.int().min(1) }),

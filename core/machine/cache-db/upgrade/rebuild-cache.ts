@@ -96,6 +96,8 @@ export function rebuildCache(sql: Sqlite, version: number, statements: string): 
   if (version === SHARED_VERSION) convertProgress(sql);
   // No release wrote a lower version, so such a cache is downloaded again.
   dropAllBut(sql, version < SHARED_VERSION ? [] : KEPT_TABLES);
+  if (version === SHARED_VERSION && listNames(sql, 'table').includes('replies'))
+    sql.exec('alter table replies add column format text');
   sql.exec(statements);
 
   if (version === SHARED_VERSION) {

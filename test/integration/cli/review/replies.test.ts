@@ -213,7 +213,7 @@ story('replies', function () {
     const secret = `ghp_${'a1B2c3D4e5F6'.repeat(3)}`;
     for (const [id, text, reason] of [
       ['1', ' \n', /empty/],
-      ['1', 'x'.repeat(1_001), /1001 characters/],
+      ['1', 'x'.repeat(10_001), /10001 characters/],
       ['1', `Use ${secret}`, /looks like/],
       ['private', 'Hello', /isn't on the hub/],
       ['999', 'Hello', /No entry/],

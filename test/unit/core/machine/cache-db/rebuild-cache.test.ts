@@ -51,7 +51,9 @@ function dumpReceived(sql: Sqlite): unknown {
     entries: sql.all("select sequence, supersedes, newest, line from entries where id not like 'adoption:%'"),
     flags: sql.all("select * from flags where id not like '% position'"),
     notes: hasTable('notes') ? sql.all('select * from notes') : [],
-    replies: hasTable('replies') ? sql.all('select * from replies') : [],
+    replies: hasTable('replies')
+      ? sql.all('select sequence, id, origin, version_id, type, client, person, at, text from replies')
+      : [],
     retractions: sql.all('select * from taken_back'),
   };
 }

@@ -12,6 +12,13 @@ describe("a mark's stored form", () => {
     assert.equal(JSON.stringify(encodeMark({ ...mark, sequences: [4] })), REPLY);
   });
 
+  it("keeps a reply's format, and takes an unknown one for plain text", () => {
+    const withFormat = (format: string): string => REPLY.replace('"v1"', `"v1","format":"${format}"`);
+    const mark = decodeMark(JSON.parse(withFormat('markdown')) as StoredMark);
+    assert.equal(JSON.stringify(encodeMark({ ...mark, sequences: [4] })), withFormat('markdown'));
+    assert.equal(decodeMark(JSON.parse(withFormat('rtf')) as StoredMark).format, undefined);
+  });
+
   it('is unchanged for the answer that clears a flag', () => {
     const mark = decodeMark(JSON.parse(ANSWER) as StoredMark);
     assert.equal(JSON.stringify(mark), ANSWER);
