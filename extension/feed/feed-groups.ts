@@ -1,9 +1,13 @@
-/** Sorts the feed into groups such as "Today in shop", for both the loader and the model. This module has no side effects. */
+/**
+ * Divides what the user has read into batches, for both the loader and the model. A "batch" is what one project has
+ * shared on one day. A long one is a "burst", and is folded after its first rows. This module has no side effects.
+ */
 
 import { groupBy } from '../../core/base/group-by';
+import { formatLocalDay } from '../../core/model/context-files/entry-input';
 import { getPersonName } from '../../core/model/entry/entry';
 import { type ArrivedEntry, createUnreadTest, type FeedReader, type ReadMark } from '../../core/model/entry/read-mark';
-import { createPeriodFinder, type Period, PERIODS } from './relative-time';
+import { createPeriodFinder, type Period } from './relative-time';
 
 /** When and from where an entry arrived, which determines the position of its row in the feed. */
 export interface Arrival extends Pick<ArrivedEntry, 'origin' | 'client' | 'sequence'> {
@@ -13,23 +17,19 @@ export interface Arrival extends Pick<ArrivedEntry, 'origin' | 'client' | 'seque
 }
 
 export interface GroupLayout {
-  /** How many rows to show. The last group is never cut short to meet it. */
+  /** How many rows to show. The last batch is never cut short to meet it. */
   readonly limit: number;
   /** How many rows "Load more" adds. */
   readonly pageSize: number;
-  /** The number of rows in each group in which the user has loaded more, by name. */
+  /** The number of rows in each group or batch in which the user has loaded more, by name. */
   readonly groupLimits: ReadonlyMap<string, number>;
-  /** The arrival by which each group is sorted while the user browses, by name. A later arrival doesn't move it. */
-  readonly groupPlaces: ReadonlyMap<string, Arrival>;
-  /** Whether an entry belongs in the one row for other projects' tasks, instead of in a group. */
+  /** Whether an entry belongs in the one row for other projects' tasks, instead of in a batch. */
   readonly isFolded: (entry: Pick<ArrivedEntry, 'kind' | 'origin'>) => boolean;
 }
 
-export interface ArrivalGroup<Item> {
+export interface Batch<Item> {
   readonly name: string;
-  readonly period: Period;
-  /** The arrival by which the group is sorted, which is normally its newest. */
-  readonly place: Arrival;
+  readonly newest: Arrival;
   readonly items: readonly Item[];
 }
 
@@ -39,11 +39,10 @@ export const FOLDED_TASKS = 'tasks';
 /** The name of the group above the others, which has the unread entries of all projects. */
 export const UNREAD_GROUP = 'Unread';
 
-/** How many rows a project's group starts with. They were read, and must not bury the next project's. */
-const FIRST_READ_ROWS = 5;
-
-/** A page has room for this many groups, so that a busy project can't crowd out the others. */
-const MIN_GROUPS_PER_PAGE = 5;
+/** How many rows a burst starts with. They were read, and must not bury the other projects' rows. */
+const FIRST_BURST_ROWS = 5;
+/** The row that folds a burst takes as much room as one more entry. */
+const MAX_UNFOLDED_ROWS = FIRST_BURST_ROWS + 1;
 
 /** Whether the user shared this, from any project or machine. */
 export const isSharedByUser = (entry: Pick<ArrivedEntry, 'client' | 'news'>, reader: FeedReader): boolean =>
@@ -76,33 +75,35 @@ export function createArrivalPeriodFinder(now: Date): (arrival: Arrival) => Peri
 export const getGroupLimit = ({ groupLimits, pageSize }: GroupLayout, name: string): number =>
   groupLimits.get(name) ?? pageSize;
 
-export const getProjectGroupLimit = ({ groupLimits }: GroupLayout, name: string): number =>
-  groupLimits.get(name) ?? FIRST_READ_ROWS;
+/** Returns the local day of an arrival. Imported entries aren't news, so they all count as one day. */
+export const getArrivalDay = ({ isNews, time }: Arrival): string =>
+  isNews ? formatLocalDay(new Date(time)) : 'imported';
 
-/** @returns the groups from top to bottom, each with its items in the given order */
-export function groupArrivals<Item>(
-  items: readonly Item[],
-  getArrival: (item: Item) => Arrival,
-  { groupPlaces }: GroupLayout,
-  now: Date,
-): ArrivalGroup<Item>[] {
-  const findPeriod = createArrivalPeriodFinder(now);
-  const placedItems = items.map((item) => ({ item, arrival: getArrival(item) }));
-  const groups = groupBy(placedItems, ({ arrival }) => `${findPeriod(arrival)} in ${arrival.origin}`);
-  return [...groups]
-    .map(([name, members]): ArrivalGroup<Item> => {
-      const newest = members.map(({ arrival }) => arrival).reduce((a, b) => (compareArrivals(a, b) > 0 ? b : a));
-      const place = groupPlaces.get(name) ?? newest;
-      return { name, period: findPeriod(newest), place, items: members.map(({ item }) => item) };
-    })
-    .sort((a, b) => PERIODS.indexOf(a.period) - PERIODS.indexOf(b.period) || compareArrivals(a.place, b.place));
+/** Returns how many of a batch's entries get a row. */
+export function getBatchLimit({ groupLimits }: GroupLayout, { name, items }: Batch<unknown>): number {
+  return groupLimits.get(name) ?? (items.length > MAX_UNFOLDED_ROWS ? FIRST_BURST_ROWS : MAX_UNFOLDED_ROWS);
 }
 
-/** @returns how many of the groups it takes to fill the limit, or `undefined` if they don't fill it */
-export function countFillingGroups(groups: readonly ArrivalGroup<unknown>[], layout: GroupLayout): number | undefined {
+/** @returns the batches, newest first, each with its items in the given order */
+export function listBatches<Item>(items: readonly Item[], getArrival: (item: Item) => Arrival): Batch<Item>[] {
+  const placedItems = items.map((item) => ({ item, arrival: getArrival(item) }));
+  const batches = groupBy(placedItems, ({ arrival }) => `${getArrivalDay(arrival)} in ${arrival.origin}`);
+  return [...batches]
+    .map(([name, members]): Batch<Item> => {
+      const newest = members.map(({ arrival }) => arrival).reduce((a, b) => (compareArrivals(a, b) > 0 ? b : a));
+      return { name, newest, items: members.map(({ item }) => item) };
+    })
+    .sort((a, b) => compareArrivals(a.newest, b.newest));
+}
+
+/**
+ * Unfolding a burst doesn't count, so that it can't push other rows off the page.
+ * @returns how many of the batches it takes to fill the limit, or `undefined` if they don't fill it
+ */
+export function countFillingBatches(batches: readonly Batch<unknown>[], layout: GroupLayout): number | undefined {
   let room = layout.limit;
-  for (const [index, { items }] of groups.entries()) {
-    room -= Math.min(items.length, Math.ceil(layout.pageSize / MIN_GROUPS_PER_PAGE));
+  for (const [index, { items }] of batches.entries()) {
+    room -= Math.min(items.length, MAX_UNFOLDED_ROWS);
     if (room <= 0) return index + 1;
   }
   return undefined;

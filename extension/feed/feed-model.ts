@@ -12,6 +12,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
+import { groupBy } from '../../core/base/group-by';
 import type { FlagAnswer, RepliedEntry } from '../../core/client/catalog/catalog';
 import { entryKey, type EntryName } from '../../core/model/entry/entry';
 import type { Note } from '../../core/model/entry/notes';
@@ -38,16 +39,18 @@ import type { SourceId } from './entry-actions';
 import { type FeedFilter, matchesFilter, SHOW_ALL } from './feed-filter';
 import {
   type Arrival,
-  type ArrivalGroup,
+  type Batch,
   compareArrivals,
-  countFillingGroups,
+  countFillingBatches,
+  createArrivalPeriodFinder,
   createEditorUnreadTest,
   FOLDED_TASKS,
+  getArrivalDay,
+  getBatchLimit,
   getGroupLimit,
-  getProjectGroupLimit,
-  groupArrivals,
   type GroupLayout,
   isSharedByUser,
+  listBatches,
   toArrival,
   UNREAD_GROUP,
 } from './feed-groups';
@@ -92,30 +95,38 @@ export interface EntryStub {
   readonly entry: ArrivedEntry;
 }
 
-/** What one project has shared in one period, without what is unread. */
-export interface FeedGroup {
+/** The row that stands for the rest of a burst. See `feed-groups.ts`. */
+export interface BurstRow {
+  readonly kind: 'burst';
+  /** The name with which {@link FeedModel.addPage} unfolds it. */
   readonly name: string;
   readonly origin: string;
-  readonly rows: readonly EntryRow[];
-  /** How many entries follow the rows. */
-  readonly restCount: number;
-  /** False if there may be more than the counts say. */
+  readonly count: number;
+  /** False if there may be more than the count says. */
   readonly isCountComplete: boolean;
 }
 
-export interface UnreadGroup extends Pick<FeedGroup, 'rows' | 'restCount'> {
+/** What all projects have shared in one period, newest first, without what is unread. */
+export interface FeedGroup {
+  readonly period: Period;
+  readonly rows: readonly (EntryRow | BurstRow)[];
+}
+
+/** The first rows of a list. */
+interface PagedRows {
+  readonly rows: readonly EntryRow[];
+  /** How many entries follow the rows. */
+  readonly restCount: number;
+}
+
+export interface UnreadGroup extends PagedRows {
   /** Includes the entries that follow the rows, but not the held rows that were read. */
   readonly unread: readonly ArrivedEntry[];
 }
 
-interface ShownGroup extends FeedGroup {
-  readonly place: Arrival;
-}
-
-interface ShownGroups {
-  /** From top to bottom. */
-  readonly groups: readonly ShownGroup[];
-  readonly hasMore: boolean;
+interface PlacedRow {
+  readonly row: EntryRow | BurstRow;
+  readonly arrival: Arrival;
 }
 
 /** What decides which of a project's entries are unread. The state is plain data, so it can cross processes. */
@@ -147,7 +158,6 @@ interface FeedSource {
  */
 interface FrozenLayout {
   readonly arrivals: Map<string, Arrival>;
-  readonly groupPlaces: Map<string, Arrival>;
   readonly lastSequences: ReadonlyMap<SourceId, number>;
 }
 
@@ -160,7 +170,7 @@ const NEW_SOURCE: FeedSource = {
   replied: [],
 };
 
-/** Counting the groups stops here until the user loads more, because each entry has to be read from the cache. */
+/** Counting the batches stops here until the user loads more, because each entry has to be read from the cache. */
 const SCAN_PAGE_SIZE = 10_000;
 const CONCERN_ORDER = ['reply', 'mention', 'answer', 'flag', 'proposal'] as const;
 /** The group name that means the whole feed in {@link FeedModel.addPage}. */
@@ -246,7 +256,9 @@ export class FeedModel {
 
   /** The rows from top to bottom, without the deferred entries and those under "For you". */
   get rows(): readonly EntryRow[] {
-    const groupRows = this.layOut(new Date()).groups.flatMap(({ rows }) => rows);
+    const groupRows = this.listGroups(new Date()).groups.flatMap(({ rows }) =>
+      rows.filter((row) => row.kind === 'entry'),
+    );
     return [...this.unreadGroup.rows, ...groupRows, ...this.foldedTasks.rows];
   }
 
@@ -264,7 +276,7 @@ export class FeedModel {
   }
 
   /** Other projects' tasks, newest first. They ask nothing of the user, so they share one row. */
-  get foldedTasks(): Pick<FeedGroup, 'rows' | 'restCount'> {
+  get foldedTasks(): PagedRows {
     const { isFolded } = this.layout;
     const allRows = this.listEntryRows();
     const loaded = allRows.filter((row) => isFolded(row.entry) && !this.isUnderUnread(row));
@@ -303,11 +315,20 @@ export class FeedModel {
     return unread.some((entry) => !isUnread(entry) && (isCapped || !held.has(entry.sequence)));
   }
 
-  /** Lists the groups from top to bottom. An arrival takes its group to the top, but not while the user browses. */
-  showGroups(now: Date): { readonly groups: readonly FeedGroup[]; readonly hasMore: boolean } {
-    const shown = this.layOut(now);
-    for (const { name, place } of shown.groups) this.frozen?.groupPlaces.set(name, place);
-    return shown;
+  /** Lists the groups below "Unread", from top to bottom, and says whether older entries follow them. */
+  listGroups(now: Date): { readonly groups: readonly FeedGroup[]; readonly hasMore: boolean } {
+    const batches = this.listReadBatches();
+    const shownBatches = batches
+      .slice(0, countFillingBatches(batches, this.layout))
+      // The next page's batches appear once they are loaded.
+      .filter(({ items }) => items.some(isLoaded));
+    const placedRows = shownBatches.flatMap((batch) => this.placeRows(batch));
+    placedRows.sort((a, b) => compareArrivals(a.arrival, b.arrival));
+
+    const findPeriod = createArrivalPeriodFinder(now);
+    const rowsByPeriod = groupBy(placedRows, ({ arrival }) => findPeriod(arrival));
+    const groups = [...rowsByPeriod].map(([period, placed]) => ({ period, rows: placed.map(({ row }) => row) }));
+    return { groups, hasMore: shownBatches.length < batches.length || this.listUncountedDays().length > 0 };
   }
 
   toEntryRow(id: SourceId, entry: ReceivedView): EntryRow {
@@ -381,13 +402,13 @@ export class FeedModel {
     this.groupLimits.clear();
   }
 
-  /** @param group the key of an expanded import, the name of a group, or {@link WHOLE_FEED} */
+  /** @param group the key of an expanded import, the name of a group or a burst, or {@link WHOLE_FEED} */
   addPage(group: string): void {
     const importLimit = this.importLimits.get(group);
     if (importLimit !== undefined) this.importLimits.set(group, importLimit + this.pageSize);
     else if (group === WHOLE_FEED) this.pageCount++;
     else this.groupLimits.set(group, this.countShownRows(group) + this.pageSize);
-    if (this.listUncountedPeriods().length > 0) this.scanLimit += SCAN_PAGE_SIZE;
+    if (this.listUncountedDays().length > 0) this.scanLimit += SCAN_PAGE_SIZE;
   }
 
   setImportExpanded(row: ImportRow, isExpanded: boolean): void {
@@ -404,8 +425,7 @@ export class FeedModel {
     this.holdUnreadRows();
     if (this.frozen !== undefined) return;
     const arrivals = new Map(this.rows.map((row) => [row.key, toRowArrival(row)]));
-    const groupPlaces = new Map(this.layOut(new Date()).groups.map(({ name, place }) => [name, place]));
-    this.frozen = { arrivals, groupPlaces, lastSequences: this.lastSequences };
+    this.frozen = { arrivals, lastSequences: this.lastSequences };
   }
 
   /** Lists the unread entries, newest first, including those that are deferred, filtered out or on later pages. */
@@ -425,18 +445,15 @@ export class FeedModel {
     return ({ key }) => keys.has(key);
   }
 
-  listForYouUnread(): readonly EntryStub[] {
-    return this.listUnread().filter(this.createForYouTest());
-  }
-
   /** Lists the unread entries that aren't under "For you". */
   listOtherUnread(): readonly EntryStub[] {
     const isForYou = this.createForYouTest();
     return this.listUnread().filter((entry) => !isForYou(entry));
   }
 
+  /** Leaves out what is under "For you", which has its own count. */
   countUnread(): number {
-    return this.listUnread().length;
+    return this.listOtherUnread().length;
   }
 
   /** Keeps the rows that are under "Unread" there, so that reading them doesn't move them. */
@@ -501,18 +518,17 @@ export class FeedModel {
   }
 
   private get layout(): GroupLayout {
-    const { pageCount, pageSize, groupLimits, frozen, filter } = this;
-    const groupPlaces = frozen?.groupPlaces ?? new Map();
+    const { pageCount, pageSize, groupLimits, filter } = this;
     const windowProjects = new Set([...this.sources.values()].map(({ reader }) => reader.project));
     const wantsTasks = filter.kinds.includes('task');
     const isFolded: GroupLayout['isFolded'] = ({ kind, origin }) =>
       kind === 'task' && !wantsTasks && !windowProjects.has(origin);
-    return { limit: pageCount * pageSize, pageSize, groupLimits, groupPlaces, isFolded };
+    return { limit: pageCount * pageSize, pageSize, groupLimits, isFolded };
   }
 
   private countShownRows(name: string): number {
-    const group = this.layOut(new Date()).groups.find((shown) => shown.name === name);
-    return group === undefined ? this.getGroupLimit(name) : getProjectGroupLimit(this.layout, name);
+    const batch = this.listReadBatches().find((listed) => listed.name === name);
+    return batch === undefined ? this.getGroupLimit(name) : getBatchLimit(this.layout, batch);
   }
 
   private listHeldSequences(id: SourceId): number[] {
@@ -601,11 +617,11 @@ export class FeedModel {
     return [...entriesByKey.values()];
   }
 
-  private listUncountedPeriods(): Period[] {
-    return [...this.sources.values()].map(({ page }) => page.uncountedPeriod).filter((period) => period !== undefined);
+  private listUncountedDays(): string[] {
+    return [...this.sources.values()].map(({ page }) => page.uncountedDay).filter((day) => day !== undefined);
   }
 
-  private layOut(now: Date): ShownGroups {
+  private listReadBatches(): Batch<EntryRow | EntryStub>[] {
     const { layout } = this;
     const rows = this.listEntryRows();
     const unloaded = this.listUnloaded(rows);
@@ -614,16 +630,7 @@ export class FeedModel {
     const readRows = rows.filter((row) => !this.isUnderUnread(row));
     const readStubs = unloaded.filter(({ source, entry }) => !this.isUnreadRow(source, entry));
     const items = [...readRows, ...readStubs].filter(({ entry }) => !layout.isFolded(entry));
-    const allGroups = groupArrivals(items, getArrival, layout, now);
-
-    const uncountedPeriods = this.listUncountedPeriods();
-    const groups = allGroups
-      .slice(0, countFillingGroups(allGroups, layout))
-      .map((group) => this.toShownGroup(group, uncountedPeriods))
-      // The next page's groups appear once they are loaded.
-      .filter((group) => group.rows.length > 0);
-    const hasMore = groups.length < allGroups.length || uncountedPeriods.length > 0;
-    return { groups, hasMore };
+    return listBatches(items, getArrival);
   }
 
   /** Lists the entries that were only counted, unless they have a row elsewhere in the feed. */
@@ -634,17 +641,20 @@ export class FeedModel {
     return this.listStubs((_, page) => page.unloaded.filter(isUnlisted));
   }
 
-  private toShownGroup(group: ArrivalGroup<EntryRow | EntryStub>, uncountedPeriods: readonly Period[]): ShownGroup {
-    const { name, period, place, items } = group;
-    const rows = items.filter(isLoaded).slice(0, getProjectGroupLimit(this.layout, name));
-    return {
-      name,
-      place,
-      origin: place.origin,
-      rows,
-      restCount: items.length - rows.length,
-      isCountComplete: !uncountedPeriods.includes(period),
-    };
+  /** Lists a batch's rows. If it has more entries, a row for those follows the last one. */
+  private placeRows(batch: Batch<EntryRow | EntryStub>): PlacedRow[] {
+    const { name, newest, items } = batch;
+    const rows = items.filter(isLoaded).slice(0, getBatchLimit(this.layout, batch));
+    const placedRows = rows.map((row): PlacedRow => ({
+      row: { ...row, namesProject: true },
+      arrival: this.getArrival(row),
+    }));
+    const count = items.length - rows.length;
+    if (count === 0) return placedRows;
+
+    const isCountComplete = !this.listUncountedDays().includes(getArrivalDay(newest));
+    const row: BurstRow = { kind: 'burst', name, origin: newest.origin, count, isCountComplete };
+    return [...placedRows, { row, arrival: placedRows.at(-1)?.arrival ?? newest }];
   }
 
   private getUnreadTest(id: SourceId): (entry: ArrivedEntry) => boolean {

@@ -10,18 +10,17 @@ import type { ReceivedView } from '../../core/reading/view/entry-view';
 import { MAX_UNREAD_COUNT } from '../project/connection-status';
 import { type FeedFilter, matchesFilter } from './feed-filter';
 import {
-  type ArrivalGroup,
-  countFillingGroups,
-  createArrivalPeriodFinder,
+  type Batch,
+  countFillingBatches,
   createEditorUnreadTest,
   FOLDED_TASKS,
+  getArrivalDay,
+  getBatchLimit,
   getGroupLimit,
-  getProjectGroupLimit,
-  groupArrivals,
   type GroupLayout,
+  listBatches,
   toArrival,
 } from './feed-groups';
-import type { Period } from './relative-time';
 
 /** The imported entries that one project shared on one day. The sequence number and the time are those of the last one. */
 export interface FeedImport extends Pick<ArrivedEntry, 'origin' | 'client' | 'sequence' | 'received_at'> {
@@ -38,7 +37,7 @@ export interface FeedPageQuery extends GroupLayout {
   readonly unreadLimit: number;
   /** The versions whose rows stay under "Unread", even if they were read. */
   readonly heldSequences: readonly number[];
-  /** How many entries to look through in order to count the groups. */
+  /** How many entries to look through in order to count the batches. */
   readonly scanLimit: number;
   /** How many entries to load of each import that the user has expanded. See `getImportKey`. */
   readonly importLimits: ReadonlyMap<string, number>;
@@ -54,10 +53,10 @@ export interface FeedPage {
   readonly items: readonly (ReceivedView | FeedImport)[];
   /** The imported entries that were written last. */
   readonly backlogEntries: readonly ReceivedView[];
-  /** The entries that were counted for their groups, but not loaded. */
+  /** The entries that were counted for their batches, but not loaded. */
   readonly unloaded: readonly ArrivedEntry[];
-  /** Set if counting stopped within this period, so that its groups may have more entries. */
-  readonly uncountedPeriod?: Period | undefined;
+  /** Set if counting stopped within this day, so that its batches may have more entries. */
+  readonly uncountedDay?: string | undefined;
   /** The unread entries, which aren't limited to the page, and are filtered only by the hidden projects. */
   readonly unread: readonly ArrivedEntry[];
   /** The project's own entries that have a flag to answer. */
@@ -99,7 +98,6 @@ export async function loadFeedPage(catalog: Catalog, query: FeedPageQuery): Prom
   const selection = buildSelection(query, counts);
   const firstSequence = query.filter.unreadOnly ? query.mark.upTo : 0;
   const frozenAtSequence = Math.min(query.frozenAtSequence ?? lastSequence, lastSequence);
-  const now = new Date();
 
   // The entries that have arrived since the user started to browse.
   const laterFeed = await catalog.feed({
@@ -115,13 +113,13 @@ export async function loadFeedPage(catalog: Catalog, query: FeedPageQuery): Prom
     afterSequence: Math.max(0, firstSequence),
     upToSequence: frozenAtSequence,
     limit: query.scanLimit,
-    isEnough: (entries) => fillsPage(entries.filter(belongsBelowUnread), query, now),
+    isEnough: (entries) => fillsPage(entries.filter(belongsBelowUnread), query),
   });
   const unread = await loadUnread(catalog, query, { upToSequence: lastSequence, limit: MAX_UNREAD_COUNT });
   const unreadRows = unread
     .filter((entry) => getFeedSequence(entry) <= frozenAtSequence && matchesFilter(query.filter, entry))
     .slice(0, query.unreadLimit);
-  const readRows = pickRows(scan.entries.filter(belongsBelowUnread), query, now);
+  const readRows = pickRows(scan.entries.filter(belongsBelowUnread), query);
   const pickedSequences = new Set(query.heldSequences);
   for (const { sequence } of [...unreadRows, ...readRows]) pickedSequences.add(sequence);
   const pickedEntries = await catalog.getShared([...pickedSequences]);
@@ -136,7 +134,7 @@ export async function loadFeedPage(catalog: Catalog, query: FeedPageQuery): Prom
     items: [...laterRows, ...earlierRows],
     backlogEntries,
     unloaded: scan.entries.filter(({ sequence }) => !pickedSequences.has(sequence)),
-    uncountedPeriod: scan.hasMore ? findLastPeriod(scan.entries, now) : undefined,
+    uncountedDay: scan.hasMore ? findLastDay(scan.entries) : undefined,
     unread,
     flagged,
     proposals,
@@ -183,28 +181,25 @@ function createBelowUnreadTest({ mark, reader, heldSequences }: FeedPageQuery): 
   };
 }
 
-function groupUnfolded(entries: readonly ArrivedEntry[], layout: GroupLayout, now: Date): ArrivalGroup<ArrivedEntry>[] {
+function listUnfoldedBatches(entries: readonly ArrivedEntry[], layout: GroupLayout): Batch<ArrivedEntry>[] {
   const unfolded = entries.filter((entry) => !layout.isFolded(entry));
-  return groupArrivals(unfolded, toArrival, layout, now);
+  return listBatches(unfolded, toArrival);
 }
 
-/** Whether the entries fill the page without those of the last period, which may have more. */
-function fillsPage(entries: readonly ArrivedEntry[], layout: GroupLayout, now: Date): boolean {
-  const findPeriod = createArrivalPeriodFinder(now);
-  const lastNews = entries.findLast(isNews);
-  if (lastNews === undefined) return false;
-  const lastPeriod = findPeriod(toArrival(lastNews));
-  const lastPeriodStart = entries.findIndex((entry) => isNews(entry) && findPeriod(toArrival(entry)) === lastPeriod);
-  const wholeEntries = entries.slice(0, lastPeriodStart).filter(isNews);
-  const groups = groupUnfolded(wholeEntries, layout, now);
-  return countFillingGroups(groups, layout) !== undefined;
+/** Whether the entries fill the page without those of the last day, which may have more. */
+function fillsPage(entries: readonly ArrivedEntry[], layout: GroupLayout): boolean {
+  const lastDay = findLastDay(entries);
+  const news = entries.filter(isNews);
+  const lastDayStart = news.findIndex((entry) => getArrivalDay(toArrival(entry)) === lastDay);
+  const batches = listUnfoldedBatches(news.slice(0, lastDayStart), layout);
+  return countFillingBatches(batches, layout) !== undefined;
 }
 
-/** Picks the first rows of each group that is on the page, and of the folded tasks. */
-function pickRows(entries: readonly ArrivedEntry[], layout: GroupLayout, now: Date): ArrivedEntry[] {
-  const groups = groupUnfolded(entries, layout, now);
-  const shownGroups = groups.slice(0, countFillingGroups(groups, layout));
-  const rows = shownGroups.flatMap(({ name, items }) => items.slice(0, getProjectGroupLimit(layout, name)));
+/** Picks the first rows of each batch that is on the page, and of the folded tasks. */
+function pickRows(entries: readonly ArrivedEntry[], layout: GroupLayout): ArrivedEntry[] {
+  const batches = listUnfoldedBatches(entries, layout);
+  const shownBatches = batches.slice(0, countFillingBatches(batches, layout));
+  const rows = shownBatches.flatMap((batch) => batch.items.slice(0, getBatchLimit(layout, batch)));
   const tasks = entries.filter(layout.isFolded).slice(0, getGroupLimit(layout, FOLDED_TASKS));
   return [...rows, ...tasks];
 }
@@ -222,12 +217,10 @@ async function loadRows(catalog: Catalog, feed: Feed, query: FeedPageQuery): Pro
   return rows.sort((a, b) => getFeedSequence(b) - getFeedSequence(a));
 }
 
-/** Finds the period of the last entry that is news. */
-function findLastPeriod(entries: readonly ArrivedEntry[], now: Date): Period | undefined {
+/** Finds the day of the last entry that is news. */
+function findLastDay(entries: readonly ArrivedEntry[]): string | undefined {
   const lastNews = entries.findLast(isNews);
-  if (lastNews === undefined) return undefined;
-  const findPeriod = createArrivalPeriodFinder(now);
-  return findPeriod(toArrival(lastNews));
+  return lastNews && getArrivalDay(toArrival(lastNews));
 }
 
 const isNews = (entry: ArrivedEntry): boolean => entry.news !== undefined;

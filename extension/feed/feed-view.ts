@@ -7,7 +7,7 @@ import { escapeLine, toSingleLine } from '../../core/model/entry/untrusted-text'
 import { getImportKey } from '../../core/model/lifecycle/news';
 import { throttle } from '../common/throttle';
 import { getSetting, setContext } from '../common/vscode-helpers';
-import { type FeedCounts, type FeedState, formatCount, formatUnreadCount } from '../project/connection-status';
+import { type FeedCounts, type FeedState, formatCount, formatFeedCounts } from '../project/connection-status';
 import type { WorkspaceProjects } from '../project/projects';
 import { createDocumentItem, type DocumentRow } from './document-items';
 import type { SelectedEntry } from './entry-actions';
@@ -15,7 +15,7 @@ import { addHover } from './entry-hover';
 import { createEntryItem, createLoadMoreItem } from './entry-item';
 import { describeFilter } from './feed-filter';
 import { FOLDED_TASKS, UNREAD_GROUP } from './feed-groups';
-import { type EntryRow, type FeedGroup, FeedModel, type FeedRow, type UnreadGroup, WHOLE_FEED } from './feed-model';
+import { type BurstRow, type EntryRow, FeedModel, type FeedRow, type UnreadGroup, WHOLE_FEED } from './feed-model';
 import { type Group, GroupStates } from './group-states';
 import { type AllImportsRow, createAllImportsItem, createImportItem } from './import-items';
 import {
@@ -47,15 +47,13 @@ interface GroupNode extends Group {
   readonly nodes: readonly FeedNode[];
 }
 
-interface ProjectGroupNode extends GroupNode, Pick<FeedGroup, 'origin'> {}
-
 export interface UnreadGroupNode extends GroupNode, Pick<UnreadGroup, 'unread'> {}
 
 type FeedNode =
   | GroupNode
-  | ProjectGroupNode
   | UnreadGroupNode
   | FeedRow
+  | BurstRow
   | TasksNode
   | AllImportsRow
   | DocumentRow
@@ -71,6 +69,11 @@ const createTasksItem = ({ count }: TasksNode): vscode.TreeItem => ({
   label: `${pluralize(count, 'task')} in other projects`,
   collapsibleState: vscode.TreeItemCollapsibleState.Collapsed,
 });
+
+function createBurstItem({ name, origin, count, isCountComplete }: BurstRow): vscode.TreeItem {
+  const label = `${formatCount(count)}${isCountComplete ? '' : '+'} more from ${escapeLine(origin)}`;
+  return Object.assign(createLoadMoreItem(name), { label, contextValue: 'burst' });
+}
 
 /**
  * Creates the row that offers to connect. The welcome view has this button too, but is hidden once there are entries.
@@ -200,7 +203,7 @@ export class FeedView implements vscode.Disposable {
     this.setDeferring(false);
   }
 
-  /** Moves the rows that were read from "Unread" to their projects' groups. */
+  /** Moves the rows that were read from "Unread" to the groups below it. */
   releaseRows(): void {
     if (this.model.releaseRows()) this.queryEmitter.fire();
   }
@@ -220,6 +223,8 @@ export class FeedView implements vscode.Disposable {
         return this.createGroupItem(node);
       case 'entry':
         return createEntryItem(node, this.projects, true);
+      case 'burst':
+        return createBurstItem(node);
       case 'tasks':
         return createTasksItem(node);
       case 'connect':
@@ -261,17 +266,17 @@ export class FeedView implements vscode.Disposable {
     if (isExpanded) this.queryEmitter.fire();
   }
 
-  private createGroupItem(group: GroupNode | ProjectGroupNode | UnreadGroupNode): vscode.TreeItem {
+  private createGroupItem(group: GroupNode | UnreadGroupNode): vscode.TreeItem {
     const { Expanded, Collapsed } = vscode.TreeItemCollapsibleState;
     const { name } = group;
     const { id, isOpen } = this.groupStates.update(group);
-    const item = Object.assign(new vscode.TreeItem(escapeLine(name), isOpen ? Expanded : Collapsed), { id });
-    if ('origin' in group) return Object.assign(item, { contextValue: 'group', tooltip: escapeLine(name) });
+    const item = Object.assign(new vscode.TreeItem(name, isOpen ? Expanded : Collapsed), { id });
     if ('unread' in group) {
       const description = group.unread.length === 0 ? '' : formatCount(group.unread.length);
       return Object.assign(item, { description, contextValue: 'unreadGroup' });
     }
-    return Object.assign(item, { description: String(this.listForYou().length), contextValue: 'forYou' });
+    if (name !== FOR_YOU) return item;
+    return Object.assign(item, { description: formatCount(this.listForYou().length), contextValue: 'forYou' });
   }
 
   private buildRoots(): FeedNode[] {
@@ -312,16 +317,10 @@ export class FeedView implements vscode.Disposable {
   }
 
   private buildPeriods(): FeedNode[] {
-    const { groups: feedGroups, hasMore } = this.model.showGroups(new Date());
-    const groups = feedGroups.map(({ name, origin, rows, restCount, isCountComplete }): ProjectGroupNode => {
-      const total = `${formatCount(rows.length + restCount)}${isCountComplete ? '' : '+'}`;
-      const description = `${formatCount(rows.length)} of ${total}`;
-      const nodes =
-        restCount === 0 && isCountComplete ? rows : [...rows, { kind: 'more', group: name, description } as const];
-      return { kind: 'group', name, origin, nodes };
-    });
-    if (groups.length === 0 && !hasMore) return [];
-    return hasMore ? [...groups, { kind: 'more', group: WHOLE_FEED, description: 'older groups' }] : groups;
+    const { groups, hasMore } = this.model.listGroups(new Date());
+    const nodes = groups.map(({ period, rows }): FeedNode => ({ kind: 'group', name: period, nodes: rows }));
+    if (hasMore) nodes.push({ kind: 'more', group: WHOLE_FEED, description: 'older entries' });
+    return nodes;
   }
 
   private buildImports(): AllImportsRow[] {
@@ -343,12 +342,13 @@ export class FeedView implements vscode.Disposable {
   private redraw(): void {
     const { hasDeferred, filter } = this.model;
     const unreadCount = this.model.countUnread();
+    const forYouCount = this.listForYou().length;
     const filterText = describeFilter(filter);
-    const unreadText = unreadCount === 0 ? '' : formatUnreadCount(unreadCount);
-    this.tree.badge = unreadCount === 0 ? undefined : { value: unreadCount, tooltip: unreadText };
-    const details = [filterText, hasDeferred ? 'new entries' : '', unreadText, toSingleLine(this.offlineReason ?? '')];
+    const countText = formatFeedCounts({ unreadCount, forYouCount });
+    this.tree.badge = countText === '' ? undefined : { value: forYouCount + unreadCount, tooltip: countText };
+    const details = [filterText, hasDeferred ? 'new entries' : '', countText, toSingleLine(this.offlineReason ?? '')];
     this.tree.description = details.filter((detail) => detail !== '').join(' · ');
-    this.showCounts({ unreadCount, forYouCount: this.listForYou().length });
+    this.showCounts({ unreadCount, forYouCount });
     setContext('ctxHub.hasUnread', unreadCount > 0 || this.model.forYouRows.some(({ unread }) => unread));
     setContext('ctxHub.feedHeld', hasDeferred);
     setContext('ctxHub.feedFiltered', filterText !== '');

@@ -20,8 +20,6 @@ export interface ForYouView {
   readonly cards: readonly Omit<ForYouCard, 'row'>[];
   /** How many more follow the cards. */
   readonly restCount: number;
-  /** How many of the page's unread entries are in this list. */
-  readonly unreadCount: number;
 }
 
 function getKey(row: ForYouRow): string {

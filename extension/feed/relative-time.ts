@@ -32,8 +32,7 @@ export function formatShortAge(timestamp: string, nowMs: number, language: strin
   );
 }
 
-export const PERIODS = ['Today', 'Last 7 days', 'Earlier'] as const;
-export type Period = (typeof PERIODS)[number];
+export type Period = 'Today' | 'Last 7 days' | 'Earlier';
 
 /** Returns a function that names the feed's heading for a timestamp, in local time. */
 export function createPeriodFinder(now: Date): (timestamp: string) => Period {

@@ -1,7 +1,7 @@
 /** Lays out the What's New page. Does not import `vscode`. */
 
 import { escapeHtml } from '../../core/reading/page/print-html';
-import { formatCount, formatUnreadCount } from '../project/connection-status';
+import { formatCount, formatFeedCounts, formatUnreadCount } from '../project/connection-status';
 import { FOR_YOU_PAGE_SIZE, type ForYouView } from './for-you-list';
 import { textToHtml } from './page-html';
 import { WHATS_NEW_PAGE_SIZE, type WhatsNewSection, type WhatsNewView } from './whats-new-list';
@@ -55,13 +55,16 @@ function renderBar(
   { project, sections, newCount, otherCount }: WhatsNewView,
   { forYou, notice, canUndo }: WhatsNewNotes,
 ): Block {
-  const listedCount = sections.reduce((sum, { unreadCount }) => sum + unreadCount, forYou.unreadCount);
+  const listedCount = sections.reduce((sum, { unreadCount }) => sum + unreadCount, 0);
   const canMark = listedCount > 0 || forYou.cards.some(({ isUnread }) => isUnread);
-  const count = listedCount + newCount;
+  const counts = formatFeedCounts({
+    forYouCount: forYou.cards.length + forYou.restCount,
+    unreadCount: listedCount + newCount,
+  });
   const projectCount = sections.filter(({ unreadCount }) => unreadCount > 0).length;
 
   const details: string[] = [];
-  if (count !== 0) details.push(formatUnreadCount(count));
+  if (counts !== '') details.push(counts);
   if (projectCount > 1) details.push(`${projectCount} projects`);
   if (notice !== undefined) details.push(notice);
   const summary = textToHtml(details.join(' · '));

@@ -278,11 +278,8 @@ class WhatsNewPage {
 
     const { model } = this;
     const { cards, restCount } = this.forYou;
-    const unreadCount = model
-      .listForYouUnread()
-      .filter(({ entry }) => list.project === undefined || entry.origin === list.project).length;
     const blocks = layOutWhatsNew(list.describe(), {
-      forYou: { cards, restCount, unreadCount },
+      forYou: { cards, restCount },
       notice: this.services.feed.notice,
       hiddenProjects: model.filter.hidden,
       canUndo: this.undo !== undefined,
@@ -311,7 +308,7 @@ export class WhatsNew implements vscode.Disposable {
     });
   }
 
-  /** @param group one of the feed's groups, which limits the page to its project */
+  /** @param group the row that the command was run on. A project's row limits the page to that project. */
   async show(group?: unknown): Promise<void> {
     const { origin } = (group ?? {}) as { readonly origin?: string };
     // It isn't retained while it is hidden, for the same reason as an entry's page.

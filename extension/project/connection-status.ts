@@ -15,9 +15,18 @@ export function formatUnreadCount(count: number): string {
   return `${formatCount(MAX_UNREAD_COUNT - 1)}+ unread`;
 }
 
+/** The sizes of the feed's first two groups. No entry is in both. */
 export interface FeedCounts {
   readonly unreadCount: number;
   readonly forYouCount: number;
+}
+
+/** For example, "2 for you · 12 unread". Empty if there is neither. */
+export function formatFeedCounts({ forYouCount, unreadCount }: FeedCounts): string {
+  const parts: string[] = [];
+  if (forYouCount > 0) parts.push(`${formatCount(forYouCount)} for you`);
+  if (unreadCount > 0) parts.push(formatUnreadCount(unreadCount));
+  return parts.join(' · ');
 }
 
 export interface ConnectionInfo {
@@ -198,8 +207,7 @@ export function formatStatusText(
   if (isLocalHubStopped(status)) parts.push('stopped');
   else if (isSignInExpired(status)) parts.push('sign-in expired');
   else if (needsHubUpgrade(status)) parts.push('upgrade the hub');
-  if (forYouCount > 0) parts.push(`${formatCount(forYouCount)} for you`);
-  if (unreadCount > 0) parts.push(formatUnreadCount(unreadCount));
+  if (forYouCount + unreadCount > 0) parts.push(formatFeedCounts({ forYouCount, unreadCount }));
   if (pendingCount > 0) parts.push(`${pendingCount} queued`);
   return { text: parts.join(' · '), problem };
 }

@@ -69,8 +69,10 @@ export async function collectNews(
   );
 
   const { entries = [], hasMore = false, flags = [], mentions = [], answers = [], replied = [] } = page ?? {};
+  const forYouEntries = [...flags, ...mentions, ...[...answers, ...replied].map(({ entry }) => entry)];
   return {
     unreadItems: entries.filter((entry) => page?.isUnread(entry)),
+    forYouSequences: new Set(forYouEntries.map(({ sequence }) => sequence)),
     hasMore,
     flags,
     mentionCount: mentions.length,
@@ -96,8 +98,9 @@ export const newsToJson = ({ unreadItems, flags, outdatedSources, otherFolders, 
   rules_behind: outdatedSources.map(({ source, count }) => ({ source, count })),
 });
 
-/** Summarizes unread entries, for example `3 decisions, 1 rule from ledger, warehouse`. */
-function summarizeUnread({ unreadItems, hasMore }: News): string[] {
+/** Summarizes the unread entries that no other section counts, for example `3 decisions, 1 rule from ledger, shop`. */
+function summarizeUnread(news: News): string[] {
+  const unreadItems = news.unreadItems.filter(({ sequence }) => !news.forYouSequences.has(sequence));
   if (unreadItems.length === 0) return [];
   const counts: string[] = [];
   for (const kind of ENTRY_KINDS) {
@@ -105,7 +108,7 @@ function summarizeUnread({ unreadItems, hasMore }: News): string[] {
     if (count > 0) counts.push(pluralize(count, kind));
   }
   const origins = [...new Set(unreadItems.map(({ origin }) => origin))].sort();
-  return [`  ${counts.join(', ')} from ${origins.join(', ')}${hasMore ? ', and more' : ''}`];
+  return [`  ${counts.join(', ')} from ${origins.join(', ')}${news.hasMore ? ', and more' : ''}`];
 }
 
 function summarizeForYou({ mentionCount, replyCount, hasMoreReplies, answerCount, hidden }: News): string[] {

@@ -784,9 +784,9 @@ export const mutants = [
     edits: [['pickRows', 'getProjectGroupLimit(layout, name)', 'Infinity']],
   },
   {
-    name: 'feed: an arrival reorders the groups while the user browses',
+    name: 'feed: counts an entry as both for you and unread',
     tests: ['test/unit/extension/feed/feed-model.test.ts'],
-    edits: [['groupArrivals', 'groupPlaces.get(name) ?? newest', 'newest']],
+    edits: [['FeedModel.countUnread', 'listOtherUnread', 'listUnread']],
   },
   {
     name: 'feed: a row leaves Unread while the user reads it',

@@ -4,13 +4,14 @@ import assert from 'node:assert/strict';
 import { DAY_MS } from '../../../../core/base/units';
 import { Catalog } from '../../../../core/client/catalog/catalog';
 import { projectPaths } from '../../../../core/client/project/project-directory';
+import { formatLocalDay } from '../../../../core/model/context-files/entry-input';
 import { addBacklogMark, BACKLOG_TOOL_SUFFIX } from '../../../../core/model/entry/backlog';
 import type { PublishedEntry } from '../../../../core/model/entry/entry';
 import { ANONYMOUS_READER } from '../../../../core/model/entry/read-mark';
 import { WITHDRAW_TOOL } from '../../../../core/model/entry/stage';
 import { NOT_A_RECORD_STATUS } from '../../../../core/model/lifecycle/verdicts';
 import { type FeedFilter, SHOW_ALL } from '../../../../extension/feed/feed-filter';
-import { FeedModel, WHOLE_FEED } from '../../../../extension/feed/feed-model';
+import { type BurstRow, FeedModel, WHOLE_FEED } from '../../../../extension/feed/feed-model';
 import { type FeedPage, type FeedPageQuery, loadFeedPage } from '../../../../extension/feed/feed-page';
 import { createRuleEntry, publishProjects } from '../../../support/adoption-entries';
 import { type HubProcess, startHub } from '../../../support/hub-process';
@@ -137,31 +138,30 @@ story("the editor's feed and Projects view", () => {
       listTitles(before),
     );
     const cut = await load({}, { scanLimit: 100 });
-    assert.deepEqual([cut.unloaded.length, cut.uncountedPeriod], [80, 'Today']);
+    assert.deepEqual([cut.unloaded.length, cut.uncountedDay], [80, formatLocalDay(new Date())]);
   });
 
-  it('loads whole groups, so that Load More adds rows only below', async () => {
+  it('counts the whole of each burst, and loads older entries or the rest of a burst on request', async () => {
     const projects = ['a', 'b', 'c', 'd', 'e', 'f', 'g'];
-    // The projects take turns, so the newest entries are only a part of each group.
+    // The projects take turns, so the newest entries are only a part of each burst.
     for (const round of ['early', 'late'])
       await publishProjects(
         hub,
-        projects.map((project) => [project, createMany(round, 3)]),
+        projects.map((project) => [project, createMany(round, 4)]),
       );
     await output(web, 'sync');
     const model = new FeedModel(10);
-    const listGroups = async (): Promise<string[]> => {
+    const loadBursts = async (): Promise<BurstRow[]> => {
       model.setPage('web', await loadFeedPage(open(), model.getQuery('web')));
-      return model
-        .showGroups(new Date())
-        .groups.map(({ origin, rows, restCount }) => `${origin} ${rows.length}+${restCount}`);
+      return model.listGroups(new Date()).groups.flatMap(({ rows }) => rows.filter((row) => row.kind === 'burst'));
     };
-    const first = await listGroups();
-    assert.deepEqual(first, ['g 5+1', 'f 5+1', 'e 5+1', 'd 5+1', 'c 5+1']);
-    model.addPage(WHOLE_FEED);
-    assert.deepEqual(await listGroups(), [...first, 'b 5+1', 'a 5+1', 'busy 5+1005', 'shop 5+4', 'slow 2+0']);
-    model.addPage('Today in busy');
-    assert.deepEqual((await listGroups()).slice(-3, -1), ['busy 15+995', 'shop 5+4']);
+    const describeBursts = async (): Promise<string> =>
+      (await loadBursts()).map(({ origin, count }) => `${origin}+${count}`).join(' ');
+    assert.deepEqual([await describeBursts(), model.rows.length], ['g+3 f+3', 10]);
+    for (let page = 0; page < 4; page++) model.addPage(WHOLE_FEED);
+    assert.equal(await describeBursts(), 'g+3 f+3 e+3 d+3 c+3 b+3 a+3 busy+1005 shop+4');
+    model.addPage((await loadBursts()).at(-2)?.name ?? '');
+    assert.match(await describeBursts(), / busy\+995 shop\+4$/);
   });
 
   it('also loads the imported entries that were written last, in whatever order they arrived', async () => {

@@ -48,8 +48,9 @@ story("a day's news", () => {
     model.setReadState('web', { mark, reader: { project: 'web', client: '', followedProjects: [], changedRules: [] } });
     const catalog = new Catalog({ paths, project: 'web', env: reader.env });
     model.setPage('web', await loadFeedPage(catalog, model.getQuery('web')));
-    // A long group starts folded.
-    for (const { name } of model.showGroups(new Date()).groups) model.addPage(name);
+    // A burst starts folded.
+    const groupRows = model.listGroups(new Date()).groups.flatMap(({ rows }) => rows);
+    for (const row of groupRows) if (row.kind === 'burst') model.addPage(row.name);
     model.setPage('web', await loadFeedPage(catalog, model.getQuery('web')));
     return model;
   }
@@ -65,13 +66,11 @@ story("a day's news", () => {
     const { rows } = (await page.get('/v1/entries')).body as EntryList;
     const { entries } = await reader.json<{ entries: { title: string; news_at?: string }[] }>('feed', '--since', '1d');
     const timeline = rows.map(({ title }) => title.join('')).filter((title) => title.startsWith('Go by'));
+    const today = editor.listGroups(new Date()).groups.find(({ period }) => period === 'Today');
     const listed = {
       feed: readToday(await reader.print('feed', '--since', '1d')),
       json: listWords(entries.flatMap(({ title, news_at }) => (news_at === undefined ? [] : title)).join()),
-      editor: listTitles([
-        ...editor.unreadGroup.rows,
-        ...editor.showGroups(new Date()).groups.flatMap(({ name, rows }) => (name.startsWith('Today') ? rows : [])),
-      ]),
+      editor: listTitles([...editor.unreadGroup.rows, ...(today?.rows ?? []).filter((row) => row.kind === 'entry')]),
       web: listWords(rows.flatMap(({ title, news_at }) => (news_at === undefined ? [] : title.join(''))).join()),
       'top of the timeline': listWords(timeline.slice(0, news.size).join()),
       agent: listWords(await agent.call('recent_team_knowledge', { days: 1 })),

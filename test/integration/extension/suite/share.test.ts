@@ -13,6 +13,7 @@ import type { ShareOutcome } from '../../../../core/client/operations/queue-and-
 import { deriveVersionId } from '../../../../core/client/outbox/build-version';
 import { projectPaths } from '../../../../core/client/project/project-directory';
 import { readSalts } from '../../../../core/client/state/connection-file';
+import { formatLocalDay } from '../../../../core/model/context-files/entry-input';
 import { parseContext } from '../../../../core/model/context-files/parse';
 import { formatToken } from '../../../../core/model/protocol/token';
 import type { ExtensionParts } from '../../../../extension/extension';
@@ -315,7 +316,7 @@ story('sharing', () => {
     const file = project('beta').files.decision;
     await show(file);
     const before = fs.readFileSync(file, 'utf8');
-    await run('feed.loadMore', 'Today in alpha');
+    await run('feed.loadMore', `${formatLocalDay(new Date())} in alpha`);
     const row = await rowOf(DECISION.title);
     /** @param answer the command that responds to the confirmation prompt */
     const copy = async (answer: string): Promise<string> => {

@@ -126,8 +126,14 @@ story('a feed of 300 entries from five projects', function () {
     assert.match(rows[1] ?? '', /web · uma/);
     assert.match(
       rows.slice(11, 20).join('|'),
-      /^Today in api\|My own.*\|Today in web(\|Note[^|]+){5}\|Load more ?5 of 11$/,
+      /^Today\|My own ?api · ada[^|]+(\|Note \d+ ?web · uma[^|]+){5}\|6 more from web\|Note \d+ ?search[^|]+$/,
     );
+  });
+
+  it('unfolds a burst in its place', async () => {
+    await window.clickRow('6 more from web');
+    await window.row('6 more from web').waitFor({ state: 'detached' });
+    assert.deepEqual(listNumbers((await listFirstScreen()).slice(17, 20)), [296, 295, 294]);
   });
 
   it('keeps a row in place while the user reads, and moves it once they open a file', async () => {

@@ -156,7 +156,7 @@ story("Share and an entry's own document", function () {
     await ada.toasts(`Shared as #3: ${TITLE}`).waitFor();
     // The feed holds new entries back until its reader opens a file.
     await reader.openFile('DECISIONS.md');
-    await reader.row('Today in shop').waitFor();
+    await reader.row('Today').waitFor();
     await reader.clickRow(TITLE);
     for (const text of ['waited for the mail server', 'staging warehouse', '## drain first'])
       await reader.webview.getByText(text).first().waitFor();

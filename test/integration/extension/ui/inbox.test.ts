@@ -164,9 +164,9 @@ story('the inbox', function () {
       ...[question, ...others].map((content) => ({ type: 'decision', content }) as const),
       ...['Upgrade Node', 'Rotate keys'].map((content) => ({ type: 'task', content }) as const),
     ]);
-    await ada.page.locator('.statusbar-item', { hasText: '1 for you · 60 unread' }).waitFor();
+    await ada.page.locator('.statusbar-item', { hasText: '1 for you · 59 unread' }).waitFor();
     await goToFirstCard(ada, '@ada, is noon fine?');
-    await ada.webview.getByRole('status').filter({ hasText: '60 unread' }).waitFor();
+    await ada.webview.getByRole('status').filter({ hasText: '1 for you · 59 unread' }).waitFor();
     assert.ok(((await forYouCard(ada, 'Move the export').boundingBox())?.y ?? Infinity) < 250);
     await ada.page.locator('.sidebar .monaco-list-row[data-index="1"]', { hasText: 'mentions you' }).waitFor();
     await ada.screenshotThemes('98-mention', (theme) => ada.webviewHasTheme(theme));

@@ -69,7 +69,7 @@ story('a repository with ADRs', function () {
     await window.screenshot('mirror-preview');
     await window.clickDialog('Mirror');
     await window.viewRow('Feed', CRON).waitFor();
-    await window.viewRow('Feed', 'Earlier in ').waitFor();
+    await window.viewRow('Feed', 'Earlier').waitFor();
     assert.equal(await window.viewRow('Feed', 'Today').count(), 0, "an import isn't news");
     assert.equal(await window.page.evaluate('clicks'), 3);
     assert.equal(git(clone, 'status', '--short').trim(), '');

@@ -97,7 +97,7 @@ story('replies in the editor', function () {
   it("takes a question to a teammate, who replies with the first key in What's New", async () => {
     await ada.newEntry('Learning');
     await shareEntry(ada, TITLE, QUESTION);
-    await showsCounts(bob, '1 for you · 1 unread');
+    await showsCounts(bob, '1 for you');
 
     await openWhatsNew(bob, QUESTION);
     assert.equal(await forYouCard(bob, QUESTION).locator('.tools button').first().innerText(), 'Reply…');

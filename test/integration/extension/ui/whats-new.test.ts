@@ -255,7 +255,9 @@ story("What's New", function () {
     await shareMany('platform', 2);
     await shareMany('kiosk', 3);
     await showsUnread(5);
-    await window.contextMenu(group('Today in platform'), "Show What's New");
+    await window.openView('Projects');
+    await window.contextMenu(window.viewRow('Projects', 'platform'), "Show What's New");
+    await window.viewHeader('Projects').locator('.title').click();
     await window.webview.getByText("What's New in platform").waitFor();
     await showsItems(2);
     await window.screenshot('97-one-project');

@@ -68,6 +68,19 @@ const listRows = (model: FeedModel): readonly EntryRow[] => model.rows;
 const listShown = (model: FeedModel): number[] => listRows(model).map((row) => row.entry.sequence);
 const listUnread = (model: FeedModel): boolean[] => listRows(model).map((row) => row.unread);
 
+/** Describes the groups below "Unread", such as `Today: 3 2 +4 web`. */
+function describeGroups(model: FeedModel, now = new Date()): string[] {
+  return model.listGroups(now).groups.map(({ period, rows }) => {
+    const names = rows.map((row) => (row.kind === 'entry' ? row.entry.sequence : `+${row.count} ${row.origin}`));
+    return `${period}: ${names.join(' ')}`;
+  });
+}
+
+function entryOnDay(sequence: number, day: number, origin: string): ReceivedView {
+  const at = new Date(2026, 0, day, 12, 0, sequence).toISOString();
+  return entry(sequence, { origin, news: { sequence, at, client: 'bea@laptop', ids: [`id-${sequence}`] } });
+}
+
 describe('feed model', () => {
   it('shows the newest first, and an entry that two projects of a window receive once', () => {
     const model = createModel(entry(1), entry(2));
@@ -99,18 +112,17 @@ describe('feed model', () => {
     assert.deepEqual(describeGroup(), [12, 1]);
   });
 
-  it('lists everything unread first, newest first across projects, and folds a long group of read rows', () => {
+  it('lists everything unread first, newest first across projects, and folds a burst of read rows', () => {
     const busy = Array.from({ length: 20 }, (_, index) => entry(index + 3, { origin: 'busy' }));
     const model = createModel(entry(1), entry(2, { origin: 'web' }), ...busy, entry(23));
     model.markRead(busy.slice(1));
     assert.deepEqual(listShown(model), [23, 3, 2, 1, 22, 21, 20, 19, 18]);
-    assert.deepEqual(
-      listRows(model).map((row) => row.namesProject === true),
-      listUnread(model),
-    );
-    assert.equal(model.showGroups(new Date()).groups[0]?.restCount, 14);
-    model.addPage('Earlier in busy');
-    assert.equal(model.showGroups(new Date()).groups[0]?.restCount, 4);
+    assert.ok(listRows(model).every((row) => row.namesProject === true));
+    assert.deepEqual(describeGroups(model), ['Earlier: 22 21 20 19 18 +14 busy']);
+    const burst = model.listGroups(new Date()).groups[0]?.rows.at(-1);
+    assert.equal(burst?.kind, 'burst');
+    model.addPage(burst.name);
+    assert.match(describeGroups(model).join(), / 18 17 .* 8 \+4 busy$/);
     model.setFilter({ ...SHOW_ALL, projects: ['beta'] });
     assert.deepEqual(
       model.unreadGroup.unread.map(({ sequence }) => sequence),
@@ -136,41 +148,39 @@ describe('feed model', () => {
     assert.deepEqual([listShown(model), model.hasRowsToMove('a')], [[2, 3, 1], true]);
   });
 
-  it('shows whole groups, and more of them on request', () => {
-    const model = createReadModel(
-      ...Array.from({ length: 18 }, (_, index) => entry(index + 1, { origin: `p${index % 6}` })),
-    );
-    const listCounts = () => {
-      const { groups, hasMore } = model.showGroups(new Date());
-      return [groups.map(({ rows }) => rows.length).join(''), hasMore];
-    };
-    assert.deepEqual(listCounts(), ['33333', true]);
-    model.addPage(WHOLE_FEED);
-    assert.deepEqual(listCounts(), ['333333', false]);
+  it('has three groups for any number of projects, each newest first', () => {
+    const days = [1, 2, 3, 15, 16, 17, 20, 20, 20];
+    const model = createReadModel(...days.map((day, index) => entryOnDay(index + 1, day, `p${index % 2}`)));
+    assert.deepEqual(describeGroups(model, new Date(2026, 0, 20, 18)), [
+      'Today: 9 8 7',
+      'Last 7 days: 6 5 4',
+      'Earlier: 3 2 1',
+    ]);
   });
 
-  it("moves an arrival's group to the top, but not while the user browses", () => {
-    const entries = [entry(1, { origin: 'old' }), entry(2, { origin: 'shop' }), entry(3), entry(4, { origin: 'new' })];
-    const model = createReadModel(...entries);
-    const listProjects = (): string[] => model.showGroups(new Date()).groups.map(({ origin }) => origin);
-    entries.push(entry(5, { origin: 'old' }));
-    model.setPage('a', page(entries));
-    assert.deepEqual(listProjects(), ['old', 'new', 'beta', 'shop']);
-    model.setDeferring(true);
-    model.setPage('a', page([...entries, entry(6, { origin: 'shop', client: READER.client })]));
-    assert.deepEqual(listProjects(), ['old', 'new', 'beta', 'shop']);
-    model.setDeferring(false);
-    assert.deepEqual(listProjects(), ['shop', 'old', 'new', 'beta']);
+  it('folds only what one project has shared on one day, and never a single row', () => {
+    const describeDays = (days: readonly number[]): string =>
+      describeGroups(createReadModel(...days.map((day, index) => entryOnDay(index + 1, day, 'web')))).join();
+    assert.equal(describeDays([1, 1, 1, 1, 1, 1]), 'Earlier: 6 5 4 3 2 1');
+    assert.equal(describeDays([1, 1, 1, 1, 2, 2, 2, 2]), 'Earlier: 8 7 6 5 4 3 2 1');
+    assert.equal(describeDays([1, 2, 2, 2, 2, 2, 2, 2]), 'Earlier: 8 7 6 5 4 +2 web 1');
+  });
+
+  it('shows a page of rows, and more of them on request', () => {
+    const model = createReadModel(...Array.from({ length: 12 }, (_, index) => entryOnDay(index + 1, index + 1, 'web')));
+    const countRows = () => [model.rows.length, model.listGroups(new Date()).hasMore];
+    assert.deepEqual(countRows(), [10, true]);
+    model.addPage(WHOLE_FEED);
+    assert.deepEqual(countRows(), [12, false]);
   });
 
   it("folds other projects' tasks, unless the user asks for tasks", () => {
     const task = { type: 'task', kind: 'task' } as const;
     const model = createReadModel(entry(1, task), entry(2), entry(3, { ...task, origin: 'shop' }));
-    const listGrouped = () =>
-      model.showGroups(new Date()).groups.flatMap(({ rows }) => rows.map((row) => row.entry.sequence));
-    assert.deepEqual([listGrouped(), model.foldedTasks.rows.map((row) => row.entry.sequence)], [[3, 2], [1]]);
+    const listGrouped = () => describeGroups(model).join();
+    assert.deepEqual([listGrouped(), model.foldedTasks.rows.map((row) => row.entry.sequence)], ['Earlier: 3 2', [1]]);
     model.setFilter({ ...SHOW_ALL, kinds: ['task'] });
-    assert.deepEqual([listGrouped(), model.foldedTasks.rows], [[3, 2, 1], []]);
+    assert.deepEqual([listGrouped(), model.foldedTasks.rows], ['Earlier: 3 2 1', []]);
   });
 
   it('keeps a mention and an answer for the user until they are read, and a flag beyond that', () => {
@@ -190,7 +200,7 @@ describe('feed model', () => {
     model.setPage('a', page([flagged, answered, plain, mention, taskMention], { flagged: [flagged] }));
     const listForYou = () => model.forYouRows.map((row) => `${row.concern?.kind} ${row.entry.sequence}`);
     assert.deepEqual(listForYou(), ['mention 5', 'mention 4', 'answer 2', 'flag 1']);
-    assert.deepEqual([listShown(model), model.listOtherUnread().length, model.countUnread()], [[3], 1, 4]);
+    assert.deepEqual([listShown(model), model.countUnread()], [[3], 1]);
     model.markRead([taskMention]);
     assert.deepEqual(listForYou(), ['mention 4', 'answer 2', 'flag 1']);
     model.markReadUpTo('a', 5);
@@ -257,10 +267,7 @@ describe('feed model', () => {
     model.setPage('a', page([entry(2), replaced], { backlogEntries: [old, recent] }));
     assert.deepEqual(listShown(model), [2, 1, 4, 5]);
     assert.deepEqual(listUnread(model), [true, false, false, false]);
-    const groups = model
-      .showGroups(new Date(recent.received_at))
-      .groups.map(({ name, rows }) => `${name}: ${rows.length}`);
-    assert.deepEqual(groups, ['Today in beta: 1', 'Earlier in beta: 2']);
+    assert.deepEqual(describeGroups(model, new Date(recent.received_at)), ['Today: 1', 'Earlier: 4 5']);
   });
 
   it('puts a word before a title only if that would mislead, and tells the hover what has happened', () => {

@@ -69,13 +69,13 @@ describe("the What's New list", () => {
   });
 
   it("says that the user is caught up only if that is known, and keeps a project's name as text", async () => {
-    const forYou = { cards: [] as ForYouCard[], restCount: 0, unreadCount: 0 };
+    const forYou = { cards: [] as ForYouCard[], restCount: 0 };
     const print = async (notice?: string, project?: string): Promise<string> =>
       JSON.stringify(layOutWhatsNew((await open({ project })).describe(), { forYou, notice, hiddenProjects: [] }));
     assert.match(await print(), /all caught up/);
     assert.doesNotMatch(await print('The hub is unreachable.'), /caught up/);
     forYou.cards.push({ key: 'flag', html: 'An open flag', isUnread: false });
-    assert.match(await print(), /For you.*An open flag/);
+    assert.match(await print(), /1 for you<.*For you.*An open flag/);
     assert.doesNotMatch(await print(), /caught up|Mark All as Read/);
     forYou.cards.pop();
     receive('"><i>', 1);
