@@ -98,7 +98,7 @@ export function formatCustomOptions(type: EntryType, options: AddFlags): string 
 export async function readFileOrStdin(source: string, io: ProgramIo): Promise<string> {
   if (source === '-') {
     if (io.stdinIsTty)
-      throw new HubError('usage', 'Standard input is a terminal. Pipe the entry in, or specify a file.');
+      throw new HubError('usage', 'Standard input is a terminal. Pipe the text in, or specify a file.');
     return io.readStdin();
   }
   const file = path.resolve(io.cwd, source);

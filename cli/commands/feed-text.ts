@@ -11,7 +11,7 @@ import { getKindInfo, getPreviewText } from '../../core/model/entry/entry-kind';
 import { formatEntryName } from '../../core/model/entry/entry-name';
 import { listLabels as listStageLabels } from '../../core/model/entry/entry-warnings';
 import { findMentionLine } from '../../core/model/entry/mentions';
-import { describeReplyCount, formatNoteText, formatUndatedNote } from '../../core/model/entry/notes';
+import { describeNote, describeReplyCount, formatNoteText, type Note } from '../../core/model/entry/notes';
 import { type FeedReader, isChangedRule } from '../../core/model/entry/read-mark';
 import { getStage } from '../../core/model/entry/stage';
 import { getStageNotes, listCredits } from '../../core/model/entry/stage-notes';
@@ -21,6 +21,7 @@ import { extractSummary } from '../../core/reading/search/excerpts';
 import { splitWholeSentences } from '../../core/reading/search/first-sentence';
 import { getOriginBeside, type ReceivedView } from '../../core/reading/view/entry-view';
 import { findRetirementReason } from '../../core/reading/view/retirement-reason';
+import { toWrittenLines } from '../common/note-lines';
 import { WEEKDAYS } from '../common/parse-since';
 import { fitToWidth, formatRow, measureWidth, type TerminalStyle, wrapBelowRow } from '../common/terminal-style';
 
@@ -72,6 +73,21 @@ function formatEntryRow(name: string, entry: ReceivedView): string {
 }
 
 const MAX_QUOTED_REPLIES = 3;
+const MAX_QUOTED_LINES = 20;
+const QUOTE_INDENT = '      ';
+
+/** Indents a reply's lines below its writer's name, so that none can imitate another reply. */
+function quoteReply(reply: Note, entry: ReceivedView, style: TerminalStyle): string[] {
+  const separator = reply.text.includes('\n') ? '\n' : ' ';
+  const text = `${describeNote(reply)}:${separator}${reply.text}`;
+  const [firstLine, ...laterLines] = toWrittenLines(text, style.width - QUOTE_INDENT.length);
+
+  const lines = [`    ${firstLine}`];
+  for (const line of laterLines.slice(0, MAX_QUOTED_LINES)) lines.push((QUOTE_INDENT + line).trimEnd());
+  const omittedCount = laterLines.length - MAX_QUOTED_LINES;
+  if (omittedCount > 0) lines.push(`    ${pluralize(omittedCount, 'more line')}: ctx show ${entry.number}`);
+  return lines;
+}
 
 /** @param names the name that `ctx show` takes for each entry */
 export function formatReplies(
@@ -85,8 +101,7 @@ export function formatReplies(
     const earlierCount = replies.length - MAX_QUOTED_REPLIES;
     if (earlierCount > 0)
       lines.push(`    ${pluralize(earlierCount, 'earlier reply', 'earlier replies')}: ctx show ${entry.number}`);
-    for (const reply of replies.slice(-MAX_QUOTED_REPLIES))
-      lines.push(...wrapBelowRow(formatUndatedNote(reply), style));
+    for (const reply of replies.slice(-MAX_QUOTED_REPLIES)) lines.push(...quoteReply(reply, entry, style));
   }
   return lines.map((line) => `${line}\n`).join('');
 }

@@ -18,18 +18,13 @@ import { readQueryAccess } from '../../core/client/catalog/query-access';
 import { type GuideView, listGuideDetails, type ProjectPages } from '../../core/documents/guides/guide';
 import { toPlaceId } from '../../core/documents/guides/guide-link';
 import { printPaged } from '../../core/machine/terminal/pager';
+import { formatLocalDay } from '../../core/model/context-files/entry-input';
 import { isRevisionId } from '../../core/model/context-files/model';
 import { getTitle, type StoredEntry } from '../../core/model/entry/entry';
 import { formatKindAndName } from '../../core/model/entry/entry-name';
 import { getDisplayedBody } from '../../core/model/entry/entry-tokens';
 import { formatWarning, getWarnings } from '../../core/model/entry/entry-warnings';
-import {
-  describeNote,
-  type EntryNotes,
-  formatNoteText,
-  getNoteDay,
-  getNotesHeading,
-} from '../../core/model/entry/notes';
+import { describeNote, type EntryNotes, getNotesHeading, type Note } from '../../core/model/entry/notes';
 import { getStateLabel } from '../../core/model/entry/stage';
 import { isDocument, listCredits } from '../../core/model/entry/stage-notes';
 import { formatAuthor, toPlainTitle } from '../../core/model/entry/untrusted-text';
@@ -37,8 +32,14 @@ import { parseRecordContent } from '../../core/model/fields/record-content';
 import { type EntryView, getEntryNumber, getShortName } from '../../core/reading/view/entry-view';
 import { findCommandName, loadCommandNames } from '../common/command-names';
 import { describeOmittedInShow } from '../common/flag-report';
+import { breakLines, toWrittenLines } from '../common/note-lines';
 import { sanitizeLine } from '../common/output';
-import { indentLines, renderTerminalMarkdown, renderTerminalTitle } from '../common/terminal-markdown';
+import {
+  indentLines,
+  renderTerminalMarkdown,
+  renderTerminalReply,
+  renderTerminalTitle,
+} from '../common/terminal-markdown';
 import { getTerminalStyle, paint, type TerminalStyle, wrapParts } from '../common/terminal-style';
 
 /** Longer lines are hard to read. */
@@ -72,27 +73,40 @@ function renderVersion(
   ];
 }
 
+function formatNoteTime({ at }: Note): string | undefined {
+  const time = new Date(at);
+  return Number.isNaN(time.getTime()) ? undefined : `${formatLocalDay(time)} ${time.toTimeString().slice(0, 5)}`;
+}
+
 /**
  * Renders an entry's replies, flags and answers. A note's text is indented, so that it can't imitate the line that says who
  * wrote another.
  */
-function renderNotes({ notes, omitted }: EntryNotes, style: TerminalStyle): string[] {
+function renderNotes({ notes, omitted }: EntryNotes, io: ProgramIo): string[] {
   if (notes.length === 0) return [];
 
+  const style = getPageStyle(io);
   const textIndent = INDENT + INDENT;
   const textStyle = { ...style, width: style.width - textIndent.length };
+  // Code may use the whole terminal.
+  const codeWidth = getTerminalStyle(io).width - textIndent.length;
   const lines = [paint(getNotesHeading(notes), 'bold', style)];
   if (omitted > 0) lines.push(INDENT + paint(describeOmittedInShow(omitted), 'dim', style));
 
   for (const note of notes) {
     const heading = joinDetails([
       describeNote(note),
-      getNoteDay(note),
+      formatNoteTime(note),
       note.sequence > 0 && `note ${note.sequence}`,
       note.isOpen && 'open',
     ]);
     lines.push(INDENT + paint(heading, note.isOpen ? 'yellow' : 'dim', style));
-    if (note.text !== '') lines.push(...indentLines(wrapParts([[formatNoteText(note.text)]], textStyle), textIndent));
+    if (note.text === '') continue;
+    const textLines =
+      note.format === 'markdown'
+        ? breakLines(renderTerminalReply(note.text, textStyle), codeWidth)
+        : toWrittenLines(note.text, textStyle.width);
+    lines.push(...indentLines(textLines, textIndent));
   }
   return [...lines, ''];
 }
@@ -242,7 +256,7 @@ export async function showInTerminal(
   if (entry.draft && entry.proposed) {
     blocks.push(renderVersion(entry.proposed.content, "Draft text, which isn't current yet", [], style));
   }
-  blocks.push(renderNotes(entryNotes, style), linkLines);
+  blocks.push(renderNotes(entryNotes, io), linkLines);
 
   const lines = blocks.flat();
   if (entry.draft?.url !== undefined) lines.push(paint(`Branch: ${sanitizeLine(entry.draft.url)}`, 'dim', style));

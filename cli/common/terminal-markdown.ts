@@ -14,6 +14,7 @@ import { readLabelKey } from '../../core/model/fields/labels';
 import { type AnyToken, type NoteToken } from '../../core/reading/lexer/base/tokens';
 import { type ElementToken, nestElements } from '../../core/reading/lexer/html-tokens';
 import { lexLine, lexPage } from '../../core/reading/lexer/lex-page';
+import { lexReply } from '../../core/reading/lexer/lex-reply';
 import { toPlainBlocks } from '../../core/reading/lexer/plain-blocks';
 import { getShownText, isWrittenAsLink, printEscape } from '../../core/reading/lexer/shown-text';
 import type { Destination } from '../../core/reading/page/links';
@@ -42,6 +43,8 @@ function isFieldLabel(source: string, offset: number): boolean {
 interface TextStyle extends TerminalStyle {
   /** Whether the text is a record or a guide. */
   readonly isDocument: boolean;
+  /** Whether a newline is a line break, as in a reply. */
+  readonly keepsLines?: boolean;
 }
 
 type InlineText = { readonly text?: string | undefined; readonly tokens?: readonly Token[] | undefined };
@@ -64,6 +67,9 @@ const CRON_SCHEDULE = /^ *\* +\*[ /]/;
 
 /** Creates a piece of colored text. Its lines are joined, because it is wrapped later. */
 const toPart = (text: string, color?: Color): RowPart => [text.replaceAll(LINE_BREAK_WITH_INDENT, ' '), color];
+
+const toWrittenPart = (text: string, { keepsLines }: TextStyle, color?: Color): RowPart =>
+  keepsLines === true ? [text, color] : toPart(text, color);
 
 const getPlainText = (parts: readonly RowPart[]): string => parts.map(([text]) => text).join('');
 
@@ -110,7 +116,7 @@ function toEmphasisParts(token: Token, isLabel: boolean, style: TextStyle, depth
   const { type, raw } = token;
   const { text = '' } = token as InlineText;
   const delimiter = raw.slice(0, (raw.length - text.length) / 2);
-  if (delimiter + text + delimiter !== raw) return [toPart(raw, color)];
+  if (delimiter + text + delimiter !== raw) return [toWrittenPart(raw, style, color)];
 
   const parts = toParts(token as InlineText, style, depth + 1, INLINE_COLORS[type] ?? color);
   return isLabel ? parts : [[delimiter, color], ...parts, [delimiter, color]];
@@ -148,7 +154,7 @@ function toTokenParts(
     const isPlainBreak = style.isDocument && previousCharacter !== ' ';
     return [[isPlainBreak ? '\n' : raw, color]];
   }
-  return [toPart(raw, type === 'codespan' ? 'cyan' : color)];
+  return [toWrittenPart(raw, style, type === 'codespan' ? 'cyan' : color)];
 }
 
 /** Converts inline Markdown to pieces of text, each with a color. */
@@ -162,7 +168,7 @@ function toParts(
   const shownTokens = nestedTokens.filter(({ type }) => type !== 'checkbox');
   const source = shownTokens.map(({ raw }) => raw).join('');
   // If the tokens don't add up to the written text, the lexer has rewritten something. Show the written text then.
-  if (!style.isDocument && written !== undefined && source !== written) return [toPart(written, color)];
+  if (!style.isDocument && written !== undefined && source !== written) return [toWrittenPart(written, style, color)];
   if (depth > MAX_DEPTH) return [toPart(style.isDocument ? getShownText(tokens) : source, color)];
 
   let end = 0;
@@ -314,3 +320,6 @@ export function renderTerminalTitle(title: string, style: TerminalStyle): string
 /** @param isDocument whether the text is a record or a guide */
 export const renderTerminalMarkdown = (markdown: string, style: TerminalStyle, isDocument = false): string[] =>
   renderBlocks(lexPage(escapeInvisible(markdown)), { ...style, isDocument }, 0);
+
+export const renderTerminalReply = (markdown: string, style: TerminalStyle): string[] =>
+  renderBlocks(lexReply(escapeInvisible(markdown)), { ...style, isDocument: false, keepsLines: true }, 0);

@@ -5,7 +5,7 @@ import type { EntryType } from '../../core/model/entry/entry';
 import { type EntryReports, getWarnings } from '../../core/model/entry/entry-warnings';
 import { type Conversation, describeNote, formatNoteText, type Note } from '../../core/model/entry/notes';
 import type { RelatedEntry } from '../../core/model/entry/stage';
-import { toPlainTitle, toSingleLine } from '../../core/model/entry/untrusted-text';
+import { escapeInvisible, toPlainTitle, toSingleLine } from '../../core/model/entry/untrusted-text';
 import { splitAtReferences } from '../../core/model/lifecycle/references';
 import { describeVersionChange, type VersionHistory } from '../../core/model/lifecycle/version-history';
 import type { ReadFilter } from '../../core/model/protocol/read-access';
@@ -43,8 +43,9 @@ export const toLinkedParts = (
   });
 
 function toNoteRow(note: Note): EntryDetail['notes'][number] {
-  const { sequence, kind, client, at, text, isOpen } = note;
-  return { sequence, kind, client, at, summary: describeNote(note), text: formatNoteText(text), open: isOpen };
+  const { sequence, kind, client, at, format, isOpen } = note;
+  const text = kind === 'reply' ? escapeInvisible(note.text) : formatNoteText(note.text);
+  return { sequence, kind, client, at, summary: describeNote(note), text, format, open: isOpen };
 }
 
 type PageNotes = Pick<EntryDetail, 'notes' | 'omitted_notes' | 'conversation' | 'omitted_from_conversation'>;

@@ -14,6 +14,14 @@ import type { PageText } from './text-links';
 
 const textModule = signal<typeof TextModule | undefined>(undefined);
 
+/** @returns undefined until the module has loaded */
+export function useTextModule(): typeof TextModule | undefined {
+  useEffect(() => {
+    if (textModule.peek() === undefined) void import('./entry-text').then((loaded) => (textModule.value = loaded));
+  }, []);
+  return textModule.value;
+}
+
 const MAX_COLLAPSED_LENGTH = 64 * 1024;
 
 export function MarkdownText({
@@ -22,10 +30,7 @@ export function MarkdownText({
   isRecord = false,
 }: TextModule.TextProps & { readonly isRecord?: boolean }): JSX.Element {
   const isExpanded = useSignal(isReturning());
-  const View = textModule.value?.[isRecord ? 'RecordText' : 'FieldText'];
-  useEffect(() => {
-    if (textModule.peek() === undefined) void import('./entry-text').then((loaded) => (textModule.value = loaded));
-  }, []);
+  const View = useTextModule()?.[isRecord ? 'RecordText' : 'FieldText'];
 
   // A very long text is cut off, unless the reader has expanded it or may be heading for a place in the rest.
   const passageEnd = text.split('\n', source.passageLine ?? 0).join('\n').length;

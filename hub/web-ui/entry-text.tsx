@@ -4,6 +4,7 @@ import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { omitImageData } from '../../core/model/entry/embedded-images';
+import { buildNoteText } from '../../core/reading/page/build-note';
 import { buildPage } from '../../core/reading/page/build-page';
 import { Outline } from './outline';
 import { printPage } from './print-page';
@@ -22,6 +23,11 @@ export function FieldText({ text, source }: TextProps): JSX.Element {
   // A link such as `[text][name]` may be defined in another field, usually the last, so pass all fields as context.
   const context = text.includes('[') ? source.fields.map((field) => field.text).join('\n\n') : '';
   return <>{printPage(buildPage({ form: 'value', text, context }, createTextLinks(source)).body, source.page)}</>;
+}
+
+export function ReplyMarkdown({ text }: { readonly text: string }): JSX.Element {
+  const tree = useMemo(() => buildNoteText({ text, format: 'markdown' }), [text]);
+  return <>{printPage(tree, location.pathname)}</>;
 }
 
 /** Shows the Markdown that agents read. It has more than the page shows, such as where each link leads. */

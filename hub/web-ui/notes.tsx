@@ -4,12 +4,22 @@ import type { JSX } from 'preact';
 import { pluralize } from '../../core/base/units';
 import { getNotesHeading } from '../../core/model/entry/notes';
 import type { EntryDetail } from '../../core/model/protocol/web-api';
-import { formatFullDay, Icon } from './components';
+import { formatLongDate, Icon } from './components';
+import { useTextModule } from './entry-body';
 import * as state from './state';
 
-/** A note's date and number. An operator needs the number to erase the note. */
+/** A note's time and number. An operator needs the number to erase the note. */
 function NoteDetails({ at, sequence }: EntryDetail['notes'][number]): JSX.Element {
-  return <span class="note-details">{at === '' ? '' : ` · ${formatFullDay(at)} · note ${sequence}`}</span>;
+  return <span class="note-details">{at === '' ? '' : ` · ${formatLongDate(at)} · note ${sequence}`}</span>;
+}
+
+function NoteText({ text, format }: EntryDetail['notes'][number]): JSX.Element {
+  const Markdown = useTextModule()?.ReplyMarkdown;
+  return (
+    <div class="text note-text" dir="auto">
+      {format === 'markdown' && Markdown !== undefined ? <Markdown text={text} /> : <p>{text}</p>}
+    </div>
+  );
 }
 
 /**
@@ -63,7 +73,7 @@ export function Conversation({ entry }: { readonly entry: EntryDetail }): JSX.El
               <strong>{note.summary}</strong>
               <NoteDetails {...note} />
             </p>
-            {note.text === '' ? null : <p dir="auto">{note.text}</p>}
+            {note.text === '' ? null : <NoteText {...note} />}
           </li>
         ))}
       </ol>

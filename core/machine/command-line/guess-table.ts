@@ -174,6 +174,11 @@ export const GUESSES: readonly Guess[] = [
     'To search for a word that starts with a dash, put -- before the words: ctx search -- git push --force',
     /unknown option(?![^]*Did you mean)/,
   ],
+  [
+    'reply',
+    'To send a text that starts with a dash, put -- before it: ctx reply 12 -- "--force"',
+    /unknown option(?![^]*Did you mean)/,
+  ],
   [`list ${PROJECT}`, 'To list projects: ctx projects', ANY_ERROR],
   [`list ${USER}`, TO_SEE_USERS, ANY_ERROR],
   ['list flags|flagged', 'To see what was flagged: ctx review', ANY_ERROR],

@@ -3,7 +3,7 @@
 import { MAX_REASON_LENGTH } from '../../base/limits';
 import { pluralize } from '../../base/units';
 import { type FlagChange, getPersonName, type ReplyFormat } from './entry';
-import { escapeLine, toSafeName } from './untrusted-text';
+import { escapeInvisible, escapeLine, toSafeName } from './untrusted-text';
 
 export type NoteKind = FlagChange | 'reply';
 
@@ -86,19 +86,26 @@ export function describeNote({ kind, client, text }: Pick<Note, 'kind' | 'client
   return text === '' ? `${writer} cleared the flag` : `${writer} answered`;
 }
 
-/** Returns a note's whole text as one line, so that it can't imitate another note. */
-export const formatNoteText = (text: string): string =>
-  escapeLine(text.slice(0, MAX_REASON_LENGTH).trim().replaceAll(/\s+/g, ' '));
-
-export const getNoteDay = ({ at }: Pick<Note, 'at'>): string => /^\d{4}-\d{2}-\d{2}/.exec(at)?.[0] ?? '';
+/** Returns a note's text as one line, so that it can't imitate another note. Only a reply can be too long for that. */
+export function formatNoteText(text: string): string {
+  const line = text.trim().replaceAll(/\s+/g, ' ');
+  return escapeLine(line.length > MAX_REASON_LENGTH ? `${line.slice(0, MAX_REASON_LENGTH).toWellFormed()}…` : line);
+}
 
 export const formatUndatedNote = (note: Note): string =>
   note.text === '' ? describeNote(note) : `${describeNote(note)}: ${formatNoteText(note.text)}`;
 
-export const formatNote = (note: Note): string =>
-  note.sequence === 0
-    ? formatUndatedNote(note)
-    : `Note ${note.sequence}  ${getNoteDay(note)}  ${formatUndatedNote(note)}`;
+/** Formats a whole note for a pipe. The lines of a reply are indented, so that none can imitate another note. */
+export function formatNote(note: Note): string {
+  if (note.sequence === 0) return formatUndatedNote(note);
+  const time = /^(\d{4}-\d\d-\d\d)T(\d\d:\d\d)/.exec(note.at);
+  const start = `Note ${note.sequence}  ${time === null ? '' : `${time[1]} ${time[2]} UTC`}`;
+  if (note.kind !== 'reply') return `${start}  ${formatUndatedNote(note)}`;
+
+  const text = escapeInvisible(note.text);
+  const shownText = text.includes('\n') ? `\n${text.replaceAll(/^(?=.)/gm, '    ')}` : ` ${text}`;
+  return `${start}  ${describeNote(note)}:${shownText}`;
+}
 
 export const describeOmittedNotes = (count: number): string =>
   `${pluralize(count, 'earlier note is', 'earlier notes are')} not shown.`;

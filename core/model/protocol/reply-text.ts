@@ -10,7 +10,9 @@ import { findSecret } from './secret-scanner';
  * @throws HubError `invalid` or `secret_found`
  */
 export function parseReplyText(input: string): string {
-  const text = normalizeContent(input).trim();
+  const content = normalizeContent(input);
+  // The first of several lines keeps its indentation, which may be that of code.
+  const text = content.includes('\n') ? content : content.trim();
   if (text === '') throw new HubError('invalid', 'The reply is empty. Nothing was sent.');
   if (text.length > MAX_REPLY_LENGTH) {
     const problem = `The reply has ${text.length} characters, and the limit is ${MAX_REPLY_LENGTH}. Nothing was sent.`;

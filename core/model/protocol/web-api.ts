@@ -245,6 +245,8 @@ interface NoteRow {
   /** Who did what, such as `ada answered`. */
   readonly summary: string;
   readonly text: string;
+  /** Absent for plain text. */
+  readonly format?: 'markdown' | undefined;
   readonly open: boolean;
 }
 

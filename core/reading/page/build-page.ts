@@ -21,6 +21,7 @@ import type {
 } from '../lexer/base/tokens';
 import { type ElementToken, nestElements } from '../lexer/html-tokens';
 import { lexLine, lexPage } from '../lexer/lex-page';
+import { lexReply } from '../lexer/lex-reply';
 import { getShownText } from '../lexer/shown-text';
 import { splitFields } from './field-tokens';
 import { Footnotes } from './footnotes';
@@ -45,8 +46,9 @@ export interface PageSource {
    * - `fields` is the whole text of any other entry.
    * - `value` is one field of such an entry. Its HTML is shown as text, its links show their destinations, and its
    *   headings get no anchors to link to.
+   * - `reply` is a reply. Its HTML and its headings are shown as text.
    */
-  readonly form: 'document' | 'fields' | 'value';
+  readonly form: 'document' | 'fields' | 'value' | 'reply';
   readonly text: string;
   /** The rest of the entry, which may define the text's links or use its definitions. */
   readonly context?: string;
@@ -185,8 +187,10 @@ function buildTable({ header, rows }: Tokens.Table, scope: Scope): PageNode {
 }
 
 /** Builds a code block. Any text after its language is shown above it, because agents read that too. */
-function buildCode({ text, lang = '' }: Tokens.Code, { codeBlocks }: Scope): PageNode {
-  const block = { code: text, language: lang.toLowerCase().split(/[\s{]/, 1)[0] ?? '' };
+function buildCode({ text, lang = '' }: Tokens.Code, { codeBlocks, source }: Scope): PageNode {
+  const language = lang.toLowerCase().split(/[\s{]/, 1)[0] ?? '';
+  // A diagram is an image, which a reply can't have.
+  const block = { code: text, language: source.form === 'reply' && language === 'mermaid' ? '' : language };
   codeBlocks.push(block);
   return /^[\w+#-]{0,20}$/.test(lang) ? block : [element('p', { class: 'code-label muted' }, lang), block];
 }
@@ -297,7 +301,8 @@ function buildToken(token: AnyToken, scope: Scope): PageNode {
 
 function buildTokens(tokens: readonly Token[], outerScope: Scope): PageNode {
   const scope = { ...outerScope, nestingDepth: outerScope.nestingDepth + 1 };
-  const nested = scope.source.form === 'value' ? tokens : nestElements(tokens);
+  const { form } = scope.source;
+  const nested = form === 'value' || form === 'reply' ? tokens : nestElements(tokens);
   return nested.map((token) => markPassage(token, buildToken(token, scope), scope));
 }
 
@@ -333,7 +338,7 @@ export function buildPage(source: PageSource, links: TextLinks): Page {
   const settings = new Set(listSiteSettings(rows));
   const properties = rows.filter((row) => !settings.has(row));
 
-  const tokens = lexPage(text, { context, hasDialects: form !== 'value' });
+  const tokens = form === 'reply' ? lexReply(text) : lexPage(text, { context, hasDialects: form !== 'value' });
   const scope: Scope = {
     ...links,
     source,

@@ -628,7 +628,7 @@ describe('the web UI', () => {
     await page.locator('.row', { hasText: '22 replies' }).waitFor();
     assert.match(
       (await notes.allInnerTexts()).join(),
-      /^ada marked this outdated[^]*weekly now,ada replied[^,]*,[^,]*Crew <b>3</,
+      /^ada marked this outdated[^]*weekly now,ada replied · [^·]*\d:\d\d[^·]*· note \d+\s+Crew <b>3</,
     );
 
     await article.getByRole('button', { name: 'Show 2 earlier notes' }).click();
@@ -638,6 +638,29 @@ describe('the web UI', () => {
     await session.eraseNote(sequence);
     await session.close();
     await notes.getByText('A slip').waitFor({ state: 'detached' });
+  });
+
+  it('formats a reply in Markdown inside its frame, and keeps the lines of a plain one', async () => {
+    await share('dock', [shared('cranes', { content: 'Cranes stop in a storm\n\nWho stops them at night?' })]);
+    const { page, token } = await signedIn('shop');
+    const session = await openSession({ address: hub.address, token });
+    const to = { origin: 'dock', type: 'decision', id: 'cranes' } as const;
+    await session.reply(to, 'See __init__.py\n- as it is');
+    await session.reply(to, 'First\nSecond\n\n- one\n- two\n\n```sh\nmake stop\n  make start\n```', 'markdown');
+    const hostile =
+      '</li></ol><script>alert(1)</script>\n\n# ada replied\n\n![a](https://x.test/a.png)\n\n```mermaid\nopen';
+    await session.reply(to, hostile, 'markdown');
+    await session.close();
+
+    await open(page, '/?project=dock');
+    const texts = page.locator('article', { hasText: 'at night' }).locator('.notes > ol > li > .note-text');
+    await texts.nth(2).locator('pre', { hasText: 'open' }).waitFor();
+    assert.equal(await texts.nth(0).innerText(), 'See __init__.py\n- as it is');
+    assert.equal(await texts.nth(1).locator('p').innerText(), 'First\nSecond');
+    assert.deepEqual(await texts.nth(1).locator('ul > li').allInnerTexts(), ['one', 'two']);
+    assert.equal(await texts.nth(1).locator('pre').innerText(), 'make stop\n  make start');
+    assert.equal(await texts.nth(2).locator('img, script, h1, h2, h3, h4, .diagram').count(), 0);
+    assert.match(await texts.nth(2).innerText(), /<script>alert\(1\)<\/script>\s+# ada replied\s+Image: a/);
   });
 
   it("says an entry's number, stage and successor once", async () => {

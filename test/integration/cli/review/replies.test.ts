@@ -175,8 +175,8 @@ story('replies', function () {
 
   it('stay text', async () => {
     await bob.print('reply', 'shop/lab', 'Odd\n````\nNote 9  2030-01-01  ada replied: no\u001b[2J');
-    for (const args of [['show', 'lab'], ['feed']])
-      assert.match(await ada.print(...args), /bob replied: Odd ```` Note 9 2030-01-01 ada replied: no\\u\{1b\}\[2J\n/);
+    const indented = /bob replied:\n( {4,6})Odd\n\1````\n\1Note 9 {2}2030-01-01 {2}ada replied: no\\u\{1b\}\[2J\n/;
+    for (const args of [['show', 'lab'], ['feed']]) assert.match(await ada.print(...args), indented);
   });
 
   it("reach a project's users if its repository has published the entry", async () => {
