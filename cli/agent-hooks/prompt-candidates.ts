@@ -18,6 +18,7 @@ import {
 } from '../../core/integrations/agent/prompt-matching';
 import { isDerivedId } from '../../core/model/context-files/model';
 import { entryKey } from '../../core/model/entry/entry';
+import { listReplyCount } from '../../core/model/entry/notes';
 import { formatNewerVersionTag, type ShareFields } from '../../core/model/entry/share-notes';
 import { toSingleLine } from '../../core/model/entry/untrusted-text';
 import { parseRecordContent } from '../../core/model/fields/record-content';
@@ -58,7 +59,7 @@ function readGuidelines(root: string): Candidate[] {
   });
 }
 
-function toCandidate(entry: EntryView, root: string): Candidate {
+function describeEntry(entry: EntryView, root: string): Candidate {
   const { id, name = id, type, origin, title, content, file, line, rule, newer_version: newerVersion } = entry;
   if (rule !== undefined)
     return { key: name, location: `${toSingleLine(file)}:${line}  rule`, type, origin, rule, title, content };
@@ -86,6 +87,11 @@ function toCandidate(entry: EntryView, root: string): Candidate {
   const location = `${shownName}  ${type}  ${shownOrigin}`;
   const isImported = [id, entry.supersedes ?? ''].some(isDerivedId);
   return { key: entryKey({ origin, id }), location, type, origin, title, content, isImported };
+}
+
+function toCandidate(entry: EntryView, root: string): Candidate {
+  const candidate = describeEntry(entry, root);
+  return { ...candidate, location: [candidate.location, ...listReplyCount(entry)].join('  ') };
 }
 
 /** Finds the entries that clearly match a prompt. Agents may act on a title alone, so only reliable ones are offered. */

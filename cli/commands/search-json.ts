@@ -8,7 +8,7 @@ import { findGuidePassage } from '../../core/reading/search/guide-passage';
 import { toPassageText } from '../../core/reading/search/passage';
 import type { Hit } from '../../core/reading/search/rank';
 import { findBestLine } from '../../core/reading/search/snippet';
-import { toEntryJson } from '../../core/reading/view/entry-json';
+import { toEntryJson, toReplyJson } from '../../core/reading/view/entry-json';
 import type { EntryView } from '../../core/reading/view/entry-view';
 
 type Answer = SearchAnswer<EntryView>;
@@ -55,6 +55,8 @@ export async function toSearchJson(answer: Answer, searchKeywords: () => Promise
     ...toEntryJson(hit.entry),
     score: Number(score.toFixed(3)),
     match: findBestLine(hit),
+    matching_reply: hit.match.reply && toReplyJson(hit.match.reply),
+    newer_replies: hit.newerReplies && { count: hit.newerReplies.count, newest: toReplyJson(hit.newerReplies.newest) },
   });
 
   const entries = hits.filter(isKeywordMatch).map((hit) => toJson(hit, hit.keywordScore ?? hit.score));

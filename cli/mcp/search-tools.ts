@@ -165,6 +165,9 @@ export async function runReadTool(
   if (missingIds.length === ids.length) {
     throw new HubError('bad_data', problem ?? [NO_SUCH_ENTRY, connectionProblem].join(' ').trimEnd());
   }
-  const text = formatFullEntries([...(await catalog.resolveTitles(foundEntries)), ...guides], missingIds);
+  const entries = [];
+  for (const entry of await catalog.resolveTitles(foundEntries))
+    entries.push({ ...entry, replies: (await catalog.loadConversation(entry)).replies });
+  const text = formatFullEntries([...entries, ...guides], missingIds);
   return problem === undefined ? text : `${text}\n\n${problem}`;
 }

@@ -10,6 +10,7 @@ import { escapeLine, toSingleLine } from '../../core/model/entry/untrusted-text'
 import { summarizeHit } from '../../core/reading/search/entry-passage';
 import { isGuideHit, type MixedHit } from '../../core/reading/search/guide-hits';
 import { findGuidePassage } from '../../core/reading/search/guide-passage';
+import { listReplyLines } from '../../core/reading/search/reply-excerpts';
 import type { Hit } from '../../core/reading/search/search';
 import { findMissingWords } from '../../core/reading/search/weak-match';
 import { type EntryView, getShortName } from '../../core/reading/view/entry-view';
@@ -59,9 +60,11 @@ export function describeResults(items: readonly HitItem[]): string | undefined {
   return text === '' ? undefined : text;
 }
 
-/** A row has room for one short excerpt. */
-const getExcerpt = (hit: Hit<EntryView>, position: number): string =>
-  summarizeHit(hit, position).replace(/^Decision(?: Outcome)? › |^Chosen option: /i, '');
+/** A row has room for one short excerpt. Replies come first, because they may have overtaken the text. */
+const listExcerpts = (hit: Hit<EntryView>, position: number): string[] => [
+  ...listReplyLines(hit),
+  summarizeHit(hit, position).replace(/^Decision(?: Outcome)? › |^Chosen option: /i, ''),
+];
 
 function describeEntry(project: Project, hit: Hit<EntryView>, position: number): Result {
   const { entry, via } = hit;
@@ -85,7 +88,7 @@ function describeEntry(project: Project, hit: Hit<EntryView>, position: number):
     labels,
     projectName: origin,
     date: entry.date,
-    excerpts: warnings.length === 0 ? [getExcerpt(hit, position)] : warnings.map(formatWarning),
+    excerpts: warnings.length === 0 ? listExcerpts(hit, position) : warnings.map(formatWarning),
   };
 }
 

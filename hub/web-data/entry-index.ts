@@ -16,10 +16,11 @@ import {
 } from '../../core/integrations/agent/tool-results';
 import { selectSyncProgress, EntryCache } from '../../core/machine/cache-db/entry-cache';
 import { EntryReader } from '../../core/machine/cache-db/entry-reader';
+import { addFoundCandidates } from '../../core/machine/cache-db/found-candidates';
 import { describeEntryText } from '../../core/machine/cache-db/path-targets';
 import { selectSearchCandidates } from '../../core/machine/cache-db/queries';
 import { selectReferencedRecords } from '../../core/machine/cache-db/record-queries';
-import { addSimilarCandidates } from '../../core/machine/cache-db/similar-candidates';
+import { ReplySearch } from '../../core/machine/cache-db/reply-search';
 import type { Sqlite, SqlValue } from '../../core/machine/database/sqlite';
 import { findShortIds } from '../../core/machine/lookup/agent-ids';
 import type { AgentSearch } from '../../core/machine/lookup/agent-search';
@@ -165,7 +166,11 @@ const toShownEntry = ({ entries }: ReaderView, entry: StoredEntry): ShownEntry =
   ({ ...entry, ...entries.describeVersion(entry) }) as ShownEntry;
 
 /** Gathers the entries that may match, of those that the reader may see. */
-function findCandidates(view: ReaderView, searchQuery: Query, query: MixedQuery): SearchCandidates<ShownEntry> {
+function findCandidates(
+  view: ReaderView,
+  { query: searchQuery, filters: query }: SearchRequest,
+  identified: ShownEntry | undefined,
+): SearchCandidates<ShownEntry> {
   const { sql, reader, meaning } = view;
   const types = (query.types ?? ENTRY_TYPES).filter((type) => reader.types === undefined || reader.types.has(type));
   if (types.length === 0 || reader.origins?.size === 0 || query.isGuidesOnly === true) return NO_ENTRIES;
@@ -174,13 +179,14 @@ function findCandidates(view: ReaderView, searchQuery: Query, query: MixedQuery)
   const cacheView = { localSequences: [], types, archivedProjects: view.entries.getArchivedProjects() };
   const { candidates, corpusStats } = selectSearchCandidates(sql, searchQuery, filter, cacheView);
 
-  // Add the entries that semantic search has found, and the candidates' draft edits and successors.
-  const withSimilar = addSimilarCandidates(sql, candidates, meaning?.similar, cacheView);
+  // Add the entries that semantic search or a reply has found, and the candidates' draft edits and successors.
+  const replySearch = ReplySearch.run(sql, view.entries.shared, searchQuery, filter);
+  const found = [...(meaning?.similar.entries ?? []), ...(replySearch?.listMatchedVersions() ?? [])];
   const entries = view.entries.shared
-    .addRelated(withSimilar)
+    .addRelated(addFoundCandidates(sql, candidates, found, cacheView))
     .filter(({ entry }) => canRead(reader, entry))
     .map(({ entry }) => toShownEntry(view, entry));
-  return { entries, corpusStats };
+  return { entries, corpusStats, replies: replySearch?.describe([...entries, identified]) };
 }
 
 /**
@@ -194,11 +200,12 @@ function search(
   guides: GuideCandidates | undefined,
   identified: EntryView | undefined,
 ): SearchAnswer<ShownEntry> {
+  const [identifiedEntry] = selectStoredEntry(view, identified).map((entry) => toShownEntry(view, entry));
   return answerSearch(request, {
-    ...findCandidates(view, request.query, request.filters),
+    ...findCandidates(view, request, identifiedEntry),
     meaning: view.meaning,
     guides: guides !== undefined && guides.entries > 0 ? [guides] : [],
-    identified: selectStoredEntry(view, identified).map((entry) => toShownEntry(view, entry))[0],
+    identified: identifiedEntry,
   });
 }
 
@@ -480,6 +487,7 @@ export class EntryIndex {
             ...entry,
             content: addReferenceTitles(sql, entry, reader, true),
             heading: references[index]?.heading,
+            replies: view.entries.loadConversation(version).replies,
           };
         }),
       );

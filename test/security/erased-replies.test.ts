@@ -44,6 +44,8 @@ for (const engine of ['one node', ...ENGINES] as const)
       for (const folder of [ada, bob]) {
         await folder.print('sync');
         assert.deepEqual(filesWith(path.dirname(folder.cwd), text), []);
+        // The search index has each word by itself.
+        assert.deepEqual(filesWith(path.dirname(folder.cwd), text.split(' ').at(-1) ?? text), []);
       }
       assert.ok(!(await readServed()).includes(text));
       assert.ok(!((await nodes?.readLog()) ?? '').includes(text));

@@ -71,13 +71,15 @@ export async function answerQuery(
   if (hubGuides?.findsEntries === true) await hubGuides.finish(limit);
 
   const getMeaning = (): Meaning | undefined => (isKeywordsOnly ? undefined : (options.meaning ?? hubGuides?.meaning));
-  const findEntries = () =>
-    findCandidates(source, [query], { ...filters, limit }, { ...options, meaning: getMeaning() });
-  const searchLocally = async () => ({
-    found: filters.isGuidesOnly === true ? undefined : await findEntries(),
-    identified: await findIdentified(source, query, filters, options),
-    localMatches: localGuides?.selectCandidates(query, limit),
-  });
+  const searchLocally = async () => {
+    const identified = await findIdentified(source, query, filters, options);
+    const findOptions = { ...options, meaning: getMeaning(), replies: { identified } };
+    const found =
+      filters.isGuidesOnly === true
+        ? undefined
+        : await findCandidates(source, [query], { ...filters, limit }, findOptions);
+    return { found, identified, localMatches: localGuides?.selectCandidates(query, limit) };
+  };
   // The request must end even if the local search fails.
   const { found, identified, localMatches } = await searchLocally().finally(() => hubGuides?.finish(limit));
 

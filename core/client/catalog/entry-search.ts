@@ -1,12 +1,13 @@
 /** Searches a project's local entries and its cache of entries from other projects. */
 
 import { onHubError, HubError } from '../../base/errors';
+import { addFoundCandidates } from '../../machine/cache-db/found-candidates';
 import { selectSearchCandidates } from '../../machine/cache-db/queries';
-import { addSimilarCandidates } from '../../machine/cache-db/similar-candidates';
+import { ReplySearch } from '../../machine/cache-db/reply-search';
 import { answerSearch, type SearchAnswer } from '../../reading/search/answer';
 import type { Meaning } from '../../reading/search/meaning';
 import type { Query } from '../../reading/search/query';
-import { type CorpusStats, EMPTY_CORPUS_STATS } from '../../reading/search/rank';
+import { type CorpusStats, EMPTY_CORPUS_STATS, type EntryReplies } from '../../reading/search/rank';
 import { toSearchFilter } from '../../reading/search/search-filter';
 import { type EntryQuery, listActiveFilters, createEntryTest } from '../../reading/view/entry-query';
 import type { EntryView } from '../../reading/view/entry-view';
@@ -21,10 +22,16 @@ export interface SearchOptions {
   readonly rules?: RuleMode | undefined;
 }
 
+interface CandidateOptions extends SearchOptions {
+  /** Set to search replies too. `identified` is a result that needn't be among the candidates. */
+  readonly replies?: { readonly identified: EntryView | undefined };
+}
+
 export interface Candidates {
   /** Not all of them pass the query's test. The others still count toward the weight of each term. */
   readonly entries: readonly EntryView[];
   readonly corpusStats: CorpusStats;
+  readonly replies: ReadonlyMap<EntryView, EntryReplies> | undefined;
   readonly wasCacheSearched: boolean;
 }
 
@@ -42,7 +49,7 @@ export async function findCandidates(
   source: CatalogSource,
   texts: readonly [Query, ...Query[]],
   query: EntryQuery,
-  { meaning, rules }: SearchOptions = {},
+  { meaning, rules, replies }: CandidateOptions = {},
 ): Promise<Candidates> {
   const { paths, project } = source.options;
   const { limit = Infinity } = query;
@@ -55,11 +62,16 @@ export async function findCandidates(
     const view = { ...snapshot.view, archivedProjects: entryReader.getArchivedProjects() };
     const includesThisProject = query.project === undefined || query.project === project;
     const localEntries = includesThisProject ? snapshot.localEntries : [];
+    const replySearch =
+      replies !== undefined && sql !== undefined
+        ? ReplySearch.run(sql, entryReader.shared, texts[0], filter)
+        : undefined;
+    const found = [...(meaning?.similar.entries ?? []), ...(replySearch?.listMatchedVersions() ?? [])];
     const local = selectLocalCandidates({ ...snapshot, localEntries }, paths, {
       queries: texts,
       maxCandidates: limit + SPARE_CANDIDATES,
       isMatch: createEntryTest(query, project),
-      similarSequences: meaning && new Set(meaning.similar.entries.map(({ sequence }) => sequence)),
+      foundSequences: new Set(found.map(({ sequence }) => sequence)),
     });
 
     const wasCacheSearched = sql !== undefined && query.source !== 'local';
@@ -67,7 +79,7 @@ export async function findCandidates(
       ? texts.map((text) => selectSearchCandidates(sql, text, filter, view, local.countMatches))
       : [];
     const matches = new Map(selections.flatMap(({ candidates }) => candidates).map((row) => [row.entry.sequence, row]));
-    const rows = wasCacheSearched ? addSimilarCandidates(sql, [...matches.values()], meaning?.similar, view) : [];
+    const rows = wasCacheSearched ? addFoundCandidates(sql, [...matches.values()], found, view) : [];
 
     const matchedWords = texts[0].words?.filter(({ term }) => local.countMatches(term, 1) > 0);
     const cacheStats = selections[0]?.corpusStats ?? {
@@ -82,8 +94,10 @@ export async function findCandidates(
         ...local.countTerms(),
         ...(wasCacheSearched ? countReceivedTerms(sql, allRows, received, texts[0].terms) : []),
       ]);
+    const entries = mergeRules([...local.entries, ...received]);
     return {
-      entries: mergeRules([...local.entries, ...received]),
+      entries,
+      replies: replySearch?.describe([...entries, replies?.identified], project),
       // A caller with several texts ranks in its own way.
       corpusStats: { ...cacheStats, omitted: local.omitted, ...(texts.length === 1 && { termCounts: countTerms() }) },
       wasCacheSearched,

@@ -36,8 +36,8 @@ export interface CandidateRequest {
   readonly queries: readonly [Query, ...Query[]];
   readonly maxCandidates: number;
   readonly isMatch: (entry: EntryView) => boolean;
-  /** The sequence numbers of the entries that the hub's model found. */
-  readonly similarSequences?: ReadonlySet<number> | undefined;
+  /** The sequence numbers of the entries that the hub's model or a reply has found. */
+  readonly foundSequences: ReadonlySet<number>;
 }
 
 /**
@@ -62,14 +62,14 @@ class Selection {
   }
 
   run(paths: ProjectPaths): LocalCandidates {
-    const { queries, similarSequences } = this.request;
+    const { queries, foundSequences } = this.request;
     const { localEntries, files, getShare, hasOtherText } = this.snapshot;
 
     for (const query of queries) this.addMatches(query);
     for (const [position, entry] of localEntries.entries()) {
       const { versions } = files.twins?.get(entry) ?? getShare(entry);
       // The term index has only the file's words, so it can't find an entry by other text or by semantic search.
-      if (hasOtherText(entry) || versions.some(({ sequence = 0 }) => similarSequences?.has(sequence) === true))
+      if (hasOtherText(entry) || versions.some(({ sequence = 0 }) => foundSequences.has(sequence)))
         this.selected.add(position);
     }
     this.addSuccessors();

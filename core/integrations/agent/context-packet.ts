@@ -9,6 +9,7 @@ import { type EntryType, utf8Length } from '../../model/entry/entry';
 import { compareNewestFirst } from '../../model/entry/entry-time';
 import { ENTRY_TYPES, getTypeInfo } from '../../model/entry/entry-types';
 import { listLabels, renderSharedEntry } from '../../model/entry/entry-warnings';
+import { listReplyCount } from '../../model/entry/notes';
 import { addShareNote, formatShareNote, getShareNote, renderNewerVersion } from '../../model/entry/share-notes';
 import { getStage } from '../../model/entry/stage';
 import { getStageNotes } from '../../model/entry/stage-notes';
@@ -25,6 +26,7 @@ export interface PacketEntry extends SearchableEntry {
   readonly name?: string | undefined;
   readonly title: string;
   readonly rule?: RuleProvenance | undefined;
+  readonly reply_count?: number | undefined;
   /** This field and the ones below are set only for shared entries. */
   readonly client?: string | undefined;
   readonly sequence?: number | undefined;
@@ -70,7 +72,9 @@ function renderLocalEntry(entry: PacketEntry): string {
   const body = escapeInvisible(toReadableText(entry.content).slice(entry.title.length)).trim();
   const datePrefix = entry.date === undefined ? '' : `[${entry.date.slice(0, 10)}] `;
   const sourceSuffix = entry.rule === undefined ? '' : ` (${toCodeSpan(entry.rule.file)})`;
-  const heading = `### ${datePrefix}${escapeInvisible(entry.title)}${sourceSuffix}`;
+  const heading = [`### ${datePrefix}${escapeInvisible(entry.title)}${sourceSuffix}`, ...listReplyCount(entry)].join(
+    ' · ',
+  );
   const parts = [heading, formatShareNote(entry), fenceIfUnclosed(body)].filter((part) => part !== '');
   // The newer version belongs to the entry, so its heading is one level lower.
   const newerVersion = renderNewerVersion(entry, MAX_NEWER_VERSION_BYTES).replace(/^## /, '#### ');
@@ -79,7 +83,11 @@ function renderLocalEntry(entry: PacketEntry): string {
 
 function renderReceivedEntry(entry: PacketEntry): string {
   const { date = '', origin = '', client = '', sequence = 0 } = entry;
-  const text = renderSharedEntry({ ...entry, kind: undefined, timestamp: date, origin, client, sequence });
+  const text = renderSharedEntry(
+    { ...entry, kind: undefined, timestamp: date, origin, client, sequence },
+    undefined,
+    listReplyCount(entry),
+  );
   return addShareNote(text, entry);
 }
 
@@ -143,6 +151,7 @@ function formatTitleLine({ entry }: ScoredEntry): string {
     date.slice(0, 10),
     ...listLabels(entry, getStageNotes(entry, RELEASED_WORDING), RELEASED_WORDING),
     ...[getShareNote(entry, RELEASED_WORDING)?.label, flag?.kind].filter((label) => label !== undefined),
+    ...listReplyCount(entry),
     toTitleLine(title),
   ];
   return `${fields.join(' · ')}\n`;

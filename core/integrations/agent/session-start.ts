@@ -9,6 +9,7 @@ import { DAY_MS, pluralize } from '../../base/units';
 import { parseLabel } from '../../documents/records/number';
 import type { EntryType } from '../../model/entry/entry';
 import { compareNewestFirst, type DatedEntry } from '../../model/entry/entry-time';
+import { listReplyCount } from '../../model/entry/notes';
 import { formatNewerVersionTag, type ShareFields } from '../../model/entry/share-notes';
 import { getStage, getStageLabel } from '../../model/entry/stage';
 import { wrapInFence, toSingleLine } from '../../model/entry/untrusted-text';
@@ -101,7 +102,7 @@ function formatNewsLine(entry: ReceivedView): string {
   const { number, type, origin, date } = entry;
   const label = getStageLabel(entry);
   const title = (label === undefined ? '' : `[${label}] `) + toSingleLine(formatLabeledTitle(entry));
-  return [number, type, origin, date, title].join('  ');
+  return [number, type, origin, date, ...listReplyCount(entry), title].join('  ');
 }
 
 function formatNews(session: SessionStart): string {

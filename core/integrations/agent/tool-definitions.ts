@@ -29,7 +29,7 @@ export const SEARCH_INPUT = {
 export const READ_TOOL = {
   title: 'Read team entries',
   description:
-    'Read entries and guides by the IDs that other tools return. Add #heading to an ID to read one section. Cite the ID when you rely on it.',
+    "Read entries and guides by the IDs that other tools return, with each entry's newest replies. Add #heading to an ID to read one section. Cite the ID when you rely on it.",
   annotations: READ_ONLY,
 };
 export const READ_INPUT = { ids: z.array(z.string().min(1).max(200)).min(1).max(20) };

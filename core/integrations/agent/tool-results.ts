@@ -9,6 +9,7 @@ import { pluralize } from '../../base/units';
 import { utf8Length, entryKey } from '../../model/entry/entry';
 import { getEntryKind } from '../../model/entry/entry-kind';
 import { formatWarning, renderSharedEntry } from '../../model/entry/entry-warnings';
+import { type EntryNotes, listReplyCount } from '../../model/entry/notes';
 import { describeCorrections } from '../../model/entry/search-corrections';
 import { addShareNote, getShareNote, renderNewerVersion } from '../../model/entry/share-notes';
 import { getStageLabel } from '../../model/entry/stage';
@@ -36,11 +37,13 @@ import type { PacketEntry } from './context-packet';
 import { formatFullGuide, formatGuideSummary, type RequestedGuide } from './guide-results';
 import { findPagePart, offerSection } from './page-sections';
 import { formatPractice, isOtherProjectConvention, PRACTICE_NOTE } from './practice';
+import { formatReplies } from './reply-results';
 
 interface ResultEntry extends PacketEntry {
   /** The section that was asked for. */
   readonly heading?: string | undefined;
   readonly label?: string | undefined;
+  readonly replies?: EntryNotes;
   readonly replaced_for?: readonly { readonly project: string; readonly date: string }[] | undefined;
 }
 
@@ -196,7 +199,7 @@ function formatList(items: readonly ListItem[], options: ListOptions): string {
 
 export const formatRecentEntries = (entries: readonly ResultEntry[]): string =>
   formatList(
-    entries.map((entry) => ({ entry, text: formatSummary(entry, getName(entry), []) })),
+    entries.map((entry) => ({ entry, text: formatSummary(entry, getName(entry), [], listReplyCount(entry)) })),
     { order: 'newest first' },
   );
 
@@ -263,6 +266,12 @@ function formatEntrySection(entry: ResultEntry, maxBytes: number): string {
   return formatFullEntry({ ...entry, content: replaceDocument(entry.content, document) }, maxBytes);
 }
 
+/** The replies may have overtaken the text, so a long text doesn't push them out. They get up to a third of the room. */
+function formatEntryWithReplies(entry: ResultEntry, maxBytes: number): string {
+  const replies = entry.replies && formatReplies(entry.replies, entry.name ?? entry.id, Math.floor(maxBytes / 3));
+  return formatEntrySection(entry, maxBytes - utf8Length(replies ?? '')) + (replies ?? '');
+}
+
 function formatFullEntry(entry: ResultEntry, maxBytes: number): string {
   const bytesPerText = entry.newer_version === undefined ? maxBytes : Math.floor(maxBytes / 2) - VERSION_MARGIN_BYTES;
   return addShareNote(formatEntryText(entry, bytesPerText), entry) + renderNewerVersion(entry, bytesPerText);
@@ -293,7 +302,7 @@ export function formatFullEntries(
   lines.push(...entries.flatMap(describeEarlierVersion));
   for (const result of results) {
     lines.push(
-      result.type === 'guide' ? formatFullGuide(result, bytesPerEntry) : formatEntrySection(result, bytesPerEntry),
+      result.type === 'guide' ? formatFullGuide(result, bytesPerEntry) : formatEntryWithReplies(result, bytesPerEntry),
     );
   }
   return lines.join('\n').trimEnd();

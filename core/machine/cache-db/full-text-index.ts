@@ -54,7 +54,7 @@ function extractDecodedTerms(source: string, text: string): string {
   return joinTerms(decodedWords.flatMap((word) => toBasicTerms(word)));
 }
 
-function extractTerms(source: string): string {
+export function extractTerms(source: string): string {
   const text = toSearchedText(source);
   let terms = extractBasicTerms(source);
   if (text !== source) terms += extractDecodedTerms(source, text);
@@ -72,6 +72,24 @@ export function buildIndexText({ type, origin, content }: StoredEntry): IndexTex
 export const quoteTerm = (term: string): string => `"${term}"`;
 export const joinWithOr = (expressions: readonly string[]): string => `(${expressions.join(' OR ')})`;
 const matchAnyLabel = (terms: readonly string[]): string => joinWithOr(terms.map(quoteTerm));
+
+/** Builds an FTS5 expression that matches any of the terms, or their German forms, without looking them up first. */
+export const matchAnyForm = (terms: readonly string[]): string =>
+  joinWithOr(terms.flatMap((term) => [quoteTerm(term), ...listGermanForms(term)]));
+
+/** Lists the expressions for a term as a German stem and as a part of a compound, if the tests accept their terms. */
+function listGermanForms(
+  term: string,
+  hasStem = (_stemTerm: string): boolean => true,
+  hasSuffix = (_suffixTerm: string): boolean => true,
+): string[] {
+  const stem = toGermanStem(term);
+  const needle = toCompoundNeedle(term);
+  const forms: string[] = [];
+  if (stem !== undefined && hasStem(GERMAN_STEM_PREFIX + stem)) forms.push(quoteTerm(GERMAN_STEM_PREFIX + stem));
+  if (needle !== undefined && hasSuffix(toSuffixTerm(needle))) forms.push(`${quoteTerm(toSuffixTerm(needle))} *`);
+  return forms;
+}
 
 /**
  * Builds an FTS5 match expression.
@@ -107,20 +125,11 @@ export function lookUpTerms(sql: Sqlite, terms: readonly string[]): readonly Ter
     Number(sql.all('select doc from terms where term = ?', term)[0]?.['doc'] ?? 0);
   const hasPrefix = (prefix: string): boolean =>
     sql.all('select 1 from terms where term >= ? and term < ? limit 1', prefix, `${prefix}~`).length > 0;
-  const findGermanForms = (term: string): readonly string[] => {
-    const stem = toGermanStem(term);
-    const needle = toCompoundNeedle(term);
-    const forms: string[] = [];
-    if (stem !== undefined && countEntries(GERMAN_STEM_PREFIX + stem) > 0)
-      forms.push(quoteTerm(GERMAN_STEM_PREFIX + stem));
-    if (needle !== undefined && hasPrefix(toSuffixTerm(needle))) forms.push(`${quoteTerm(toSuffixTerm(needle))} *`);
-    return forms;
-  };
 
   const hasGerman = hasPrefix(GERMAN_STEM_PREFIX);
   return terms.map((term) => {
     const exactLookup = { match: quoteTerm(term), count: countEntries(term) };
-    const germanForms = hasGerman ? findGermanForms(term) : [];
+    const germanForms = hasGerman ? listGermanForms(term, (stem) => countEntries(stem) > 0, hasPrefix) : [];
     if (germanForms.length === 0) return exactLookup;
 
     const otherFormsExpression = `${joinWithOr(germanForms)} NOT ${exactLookup.match}`;

@@ -5,6 +5,7 @@ import { toMention } from '../../model/entry/mentions';
 import type { EntryNotes, Note } from '../../model/entry/notes';
 import type { VersionName, Versions } from '../../model/lifecycle/lifecycle';
 import { isReplyFor, type ReplyReader } from '../../model/lifecycle/reply-audience';
+import type { NewerReplies } from '../../reading/search/rank';
 import type { Sqlite, SqlValue } from '../database/sqlite';
 import { selectNotes } from './note-table';
 import { IN_LIST } from './reply-table';
@@ -50,6 +51,14 @@ export class ReplyQueries {
     const newest = `sequence in (select sequence from replies where ${ON_ENTRY} order by sequence desc limit ?)`;
     const notes = this.select(newest, ...this.toEntryValues(versions), Math.min(limit, count));
     return { notes, omitted: count - notes.length };
+  }
+
+  findNewer(versions: Versions, afterSequence: number): NewerReplies | undefined {
+    const query = `select count(*) n, max(sequence) last from replies where ${ON_ENTRY} and sequence > ?`;
+    const [row] = this.sql.all(query, ...this.toEntryValues(versions), afterSequence);
+    const count = Number(row?.['n']);
+    const [newest] = count === 0 ? [] : this.select('sequence = ?', Number(row?.['last']));
+    return newest && { count, newest };
   }
 
   /** Lists the entries that have replies for a user, with those replies. The entry with the newest one comes first. */

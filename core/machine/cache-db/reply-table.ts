@@ -5,6 +5,7 @@ import { type EntryType, getPersonName } from '../../model/entry/entry';
 import type { Note } from '../../model/entry/notes';
 import type { SequencedMark } from '../../model/sync/validate-incoming';
 import type { SqlRow, Sqlite } from '../database/sqlite';
+import { extractTerms } from './full-text-index';
 
 export interface CachedReply extends Pick<Note, 'sequence' | 'client' | 'at' | 'text' | 'format'> {
   /** The ID of its line in the log. */
@@ -20,6 +21,7 @@ function insertReply(sql: Sqlite, reply: CachedReply): void {
   const { sequence, id, origin, versionId, type, client, at, text, format = null } = reply;
   const values = [sequence, id, origin, versionId, type, client, getPersonName(client), at, text, format];
   sql.run('insert or replace into replies values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)', ...values);
+  sql.run('insert or replace into reply_words (rowid, terms) values (?, ?)', sequence, extractTerms(text));
 }
 
 export function insertReplies(sql: Sqlite, replies: readonly CachedReply[]): void {

@@ -6,6 +6,7 @@
  * - `copied` lists the entries to export. `places` is the number of export slots that an entry takes.
  * - `words` is the full-text index. `telling` has the terms of the primary text, such as the title, `rest` those of the
  *   body, and `labels` the entry's project and type.
+ * - `reply_words` is the replies' full-text index. It stores its terms, so that a trigger can erase them with the reply.
  * - `unindexed` lists the entries that an upgrade has yet to index.
  * - `flags` has each version's flag as JSON, and `flag_positions` where in the log it was last set or cleared.
  * - `state` has one row, with the sync's progress as JSON.
@@ -102,6 +103,9 @@ const STATEMENTS = `
 
   create virtual table words using fts5 (telling, rest, labels, content = '', tokenize = 'ascii');
   insert into words (words, rank) values ('secure-delete', 1);
+  create virtual table reply_words using fts5 (terms, tokenize = 'ascii');
+  insert into reply_words (reply_words, rank) values ('secure-delete', 1);
+  create trigger reply_deleted after delete on replies begin delete from reply_words where rowid = old.sequence; end;
   create table term_counts (sequence integer primary key, counts text not null);
   create table unindexed (sequence integer primary key);
   create table totals (entries integer not null, length integer not null);

@@ -75,11 +75,15 @@ export function listLabels(entry: StateFields, warnings: readonly EntryWarning[]
 }
 
 /** Renders a received entry under its first number and its author: the text in effect, and then any proposed text. */
-export function renderSharedEntry(entry: UntrustedEntry & StagedEntry & LifecycleFields, maxBytes?: number): string {
+export function renderSharedEntry(
+  entry: UntrustedEntry & StagedEntry & LifecycleFields,
+  maxBytes?: number,
+  otherLabels: readonly string[] = [],
+): string {
   const { number, author = '', imported, edited, proposed, draft } = entry;
   const notes = getStageNotes(entry, RELEASED_WORDING);
   const isEarlier = entry.superseded_by !== undefined;
-  const labels = [...listCredits({ edited }), ...listLabels(entry, notes, RELEASED_WORDING)];
+  const labels = [...listCredits({ edited }), ...listLabels(entry, notes, RELEASED_WORDING), ...otherLabels];
   if (imported === true && !isDocument(entry)) labels.unshift('imported');
 
   const showsProposal = proposed !== undefined && draft !== undefined;

@@ -78,6 +78,10 @@ export function getNotesHeading(notes: readonly Pick<Note, 'kind'>[]): string {
 
 export const describeReplyCount = (count: number): string => pluralize(count, 'reply', 'replies');
 
+/** Returns the number of an entry's replies as a label, unless it has none. */
+export const listReplyCount = ({ reply_count: count }: { readonly reply_count?: number | undefined }): string[] =>
+  count === undefined ? [] : [describeReplyCount(count)];
+
 /** Says who did what. The result has no untrusted text. */
 export function describeNote({ kind, client, text }: Pick<Note, 'kind' | 'client' | 'text'>): string {
   const writer = toSafeName(getPersonName(client));

@@ -98,6 +98,17 @@ export function listBaseVersions(versions: readonly Version[]): (Version | undef
   });
 }
 
+/** Finds the version that last changed the text in effect. A change of status or a merge doesn't count. */
+export function findLastEdit({ versions, shown }: Lifecycle): Version {
+  const bases = listBaseVersions(versions);
+  const lastEdit = versions.findLast((version, index) => {
+    const base = bases[index];
+    if (base === undefined || (isDraft(version) && version !== shown)) return false;
+    return version.content !== base.content && classifyEdit(version, base) === 'edited';
+  });
+  return findIntroducingVersion(versions, lastEdit ?? versions[0]);
+}
+
 /** Classifies a version that isn't a draft, and has the text of an earlier one. */
 function classifyRepeat(versions: readonly Version[], version: Version): Change {
   if (version.meta?.tool === ACCEPT_TOOL) return 'accepted';

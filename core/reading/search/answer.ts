@@ -21,6 +21,7 @@ import type { Query } from './query';
 import {
   type CorpusStats,
   EMPTY_CORPUS_STATS,
+  type EntryReplies,
   type Hit,
   matchesFilter,
   type Searchable,
@@ -34,6 +35,7 @@ import {
   undoKeywordDiscount,
   undoMeaningDiscounts,
 } from './replacements-first';
+import { addReplyHits, searchReplies } from './reply-hits';
 import { findMissingWords } from './weak-match';
 
 export type Answerable = RankedEntry & Filterable & Pick<EntryReports, 'replaced_for'>;
@@ -59,6 +61,7 @@ export interface SearchCandidates<E> {
   readonly entries: readonly E[];
   readonly corpusStats: CorpusStats;
   readonly guides?: readonly GuideCandidates[] | undefined;
+  readonly replies?: ReadonlyMap<E, EntryReplies> | undefined;
   /** The entry whose number or ID the query is. */
   readonly identified?: E | undefined;
   readonly meaning?: Meaning | undefined;
@@ -112,6 +115,7 @@ interface Corpus<E> {
   readonly texts: readonly (E | GuideView)[];
   /** The guides, as each source has selected them. */
   readonly selections: readonly GuideCandidates[];
+  readonly replies: ReadonlyMap<E, EntryReplies>;
   readonly stats: CorpusStats;
   readonly filter: SearchFilter;
 }
@@ -134,14 +138,21 @@ function buildCorpus<E extends Answerable>(request: SearchRequest, candidates: S
     ownProject: project,
     favorsOwnProject: favorsProject,
   };
-  return { query, project, entries, texts: [...entries, ...guides], selections, stats, filter };
+  const { replies = new Map<E, EntryReplies>() } = candidates;
+  return { query, project, entries, texts: [...entries, ...guides], selections, replies, stats, filter };
 }
 
-/** An entry also matches by the words of its newer version, which is a teammate's or a draft edit of the same entry. */
-const findKeywordHits = <E extends Answerable>(
-  { query, texts, stats }: Corpus<E>,
+/** An entry also matches by its replies, and by its newer version, which is a teammate's or a draft edit of it. */
+function findKeywordHits<E extends Answerable>(
+  { query, texts, replies, stats }: Corpus<E>,
   filter: SearchFilter,
-): MixedHit<E>[] => searchWithNewerVersions(query, texts, filter, stats) as MixedHit<E>[];
+): MixedHit<E>[] {
+  const replyHits = searchReplies(query, replies, filter, stats);
+  // A word that only a reply has isn't a typo.
+  const knownTerms = new Set([...(stats.knownTerms ?? []), ...replyHits.flatMap(({ terms = [] }) => terms)]);
+  const hits = searchWithNewerVersions(query, texts, filter, { ...stats, knownTerms });
+  return addReplyHits<E | GuideView>(hits, replyHits) as MixedHit<E>[];
+}
 
 /** Adds the hits' successors that match at all, and moves each successor or replacement above what it replaces. */
 function addReplacements<E extends Answerable>(
@@ -246,7 +257,9 @@ export function answerSearch<E extends Answerable>(
   const matches = rankMatches(request, candidates);
   // If the query has an error code, such as `E1042`, the one guide about it moves up among the first results.
   const withErrorPage = raiseErrorPage(matches, query.text ?? '', MIN_RESULTS_FOR_PEOPLE);
-  const ranked = putIdentifiedFirst(withErrorPage, candidates.identified, request);
+  const ranked = putIdentifiedFirst(withErrorPage, candidates.identified, request).map((result) =>
+    isGuideHit(result) ? result : { ...result, newerReplies: candidates.replies?.get(result.entry)?.newer },
+  );
   const results = selectResults(ranked, request);
 
   return {

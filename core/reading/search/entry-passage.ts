@@ -22,6 +22,7 @@ import {
 } from './passage';
 import { countRows, fitToRows, type PassageLine } from './passage-lines';
 import type { Hit, SearchableEntry } from './rank';
+import { listReplyLines } from './reply-excerpts';
 import type { Sentence } from './sentences';
 
 const MAX_SCANNED_LENGTH = 64 * 1024;
@@ -30,7 +31,7 @@ const MAX_SCANNED_LENGTH = 64 * 1024;
 const HEADER_FIELD =
   /^(?:status|date|deciders|authors?|supersedes|superseded by|feature name|start date|rfc pr|issue tracking|tracking issue):/i;
 
-export interface Excerpts {
+interface Excerpts {
   /** What was decided, or ''. */
   readonly summary: string;
   readonly passage?: Passage;
@@ -38,6 +39,10 @@ export interface Excerpts {
   readonly line?: number | undefined;
   /** What each excerpt starts with, if it comes from a draft. */
   readonly prefix: string;
+}
+
+interface HitExcerpts extends Excerpts {
+  readonly replyLines: readonly string[];
 }
 
 const toComparable = (text: string): string => text.toLowerCase().replaceAll(/[\s\p{P}]+/gu, '');
@@ -55,8 +60,7 @@ function createNotYetShownTest(shownTexts: readonly string[]): (sentence: Senten
 
 const isOpening = ({ headings }: Sentence): boolean => !isBookkeepingField(headings.at(-1)?.toLowerCase() ?? '');
 
-/** @param position the result's place in its list, from 0 */
-export function findExcerpts({ entry, match }: Hit<SearchableEntry>, position: number): Excerpts {
+function findTextExcerpts({ entry, match }: Hit<SearchableEntry>, position: number): Excerpts {
   const prefix = match.isDraft === true ? '(draft) ' : '';
   const content = getPreviewText(getEntryKind(entry), match.content);
   const title = getTitle(content);
@@ -91,25 +95,40 @@ export function findExcerpts({ entry, match }: Hit<SearchableEntry>, position: n
   return { summary, prefix, passage, line: record && best[0] && part?.findLine(best[0]) };
 }
 
+/** @param position the result's place in its list, from 0 */
+export const findExcerpts = (hit: Hit<SearchableEntry>, position: number): HitExcerpts => ({
+  ...findTextExcerpts(hit, position),
+  replyLines: listReplyLines(hit),
+});
+
 /** Lists the lines to show below a result's title. */
-export function listEntryLines({ summary, passage, prefix }: Excerpts, position: number): PassageLine[] {
+export function listEntryLines({ summary, passage, prefix, replyLines }: HitExcerpts, position: number): PassageLine[] {
   const text = position < DETAILED_RESULTS ? summary : fitToRows(summary, MIN_ROWS);
   const summaryLines = text === '' ? [] : [{ text, isCode: false }];
   const passageLines = passage === undefined ? [] : listPassageLines(passage);
 
   const addPrefix = (lines: readonly PassageLine[]): PassageLine[] =>
     lines.map((line, index) => (index === 0 ? { ...line, text: prefix + line.text } : line));
-  return [...addPrefix(summaryLines), ...addPrefix(passageLines)];
+  return [
+    ...addPrefix(summaryLines),
+    ...addPrefix(passageLines),
+    ...replyLines.map((line) => ({ text: line, isCode: false })),
+  ];
 }
 
-/** Returns up to two escaped lines to show below a result's title, in a list with little room. */
-export const toBriefLines = ({ summary, passage, prefix }: Excerpts): string[] =>
+const listTextLines = ({ summary, passage, prefix }: Excerpts): string[] =>
   [summary, passage?.brief ?? ''].filter((text) => text !== '').map((text) => prefix + text);
+
+/** Returns up to two escaped lines to show below a result's title, in a list with little room. Replies share the last. */
+export function toBriefLines(excerpts: HitExcerpts): string[] {
+  const lines = listTextLines(excerpts);
+  return excerpts.replyLines.length === 0 ? lines : [...lines.slice(-1), excerpts.replyLines.join(' · ')];
+}
 
 /** Chooses one line for a result: the decision, unless the passage adds more of the query than the title has. */
 export function summarizeHit(hit: Hit<SearchableEntry>, position: number): string {
   const { findTerms, weights, content } = hit.match;
-  const [decision = '', passage = ''] = toBriefLines(findExcerpts(hit, position));
+  const [decision = '', passage = ''] = listTextLines(findTextExcerpts(hit, position));
   const weigh = (terms: readonly string[]): number =>
     [...new Set(terms)].reduce((sum, term) => sum + (weights.get(term) ?? 0), 0);
   const titleTerms = findTerms(getTitle(content));

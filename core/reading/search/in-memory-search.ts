@@ -264,6 +264,7 @@ class Search<E extends Searchable> {
     const getFinder = lazy(() => createTermFinder([...weights.keys()]));
     const findTerms = (text: string): readonly string[] => getFinder()(text);
 
+    const entryIndexSets = this.postings.map((postings) => new Set(listPositions(postings)));
     for (const { entry, entryIndex, score } of ranked) {
       const corrections = alternativeScores.listAlternatives(entryIndex);
       const typedScore = typed.scores[entryIndex] ?? 0;
@@ -273,6 +274,7 @@ class Search<E extends Searchable> {
       hits.push({
         entry,
         score: scale * score,
+        terms: terms.filter((_, index) => entryIndexSets[index]?.has(entryIndex)),
         ...(corrections.length === 0 ? {} : { corrections, ...origin }),
         ...(this.scoreName(entry) > 0 && { isNamed: true }),
         match: { content: entry.content, keywords, isSynonymList, phrases, weights, unknownTerms, findTerms },

@@ -138,6 +138,8 @@ export interface QueryWord {
 export interface Keyword {
   readonly typed: string;
   readonly terms: readonly string[];
+  /** Set for a name such as `has_more`, whose parts say little. It may also occur inside a longer name. */
+  readonly isIdentifier?: boolean;
 }
 
 /** A parsed query: search terms, and phrases that must match exactly. */
@@ -267,9 +269,16 @@ export const toTitleKey = (text: string): string =>
     .replaceAll(/ +/g, ' ')
     .trim();
 
+/** Matches snake_case and camelCase names. A hyphen also joins ordinary words, and `macOS` or `iPhone` is a product. */
+const IDENTIFIER = /^(?:[A-Za-z][A-Za-z\d]*(?:_[A-Za-z\d]+)+|[a-z]{2,}[A-Z][a-z][A-Za-z\d]*)$/;
+
 function listKeywords(text: string): Keyword[] {
   const keywords: Keyword[] = [];
   for (const token of new Set(splitTokens(text))) {
+    if (IDENTIFIER.test(token)) {
+      keywords.push({ typed: token, terms: toQueryTerms(token.replaceAll('_', '')), isIdentifier: true });
+      continue;
+    }
     for (const typed of splitQueryWords(token))
       if (!isStopWord(typed))
         keywords.push({ typed, terms: [typed, ...findOtherSpellings(token)].flatMap(toQueryTerms) });

@@ -3,6 +3,7 @@
 import { isGuideView, isPlaceholderPage } from '../../documents/guides/guide';
 import { type EntryType, type Flag, getTitle } from '../../model/entry/entry';
 import { type EntryKind, getEntryKind } from '../../model/entry/entry-kind';
+import type { Note } from '../../model/entry/notes';
 import { isLeftBehind, type ShareFields } from '../../model/entry/share-notes';
 import { getStage, type LifecycleFields, type Stage } from '../../model/entry/stage';
 import { findQuestionsLine } from '../../model/fields/markers';
@@ -72,6 +73,8 @@ export interface Match {
   /** The text that matched: the entry's, or that of a newer version. */
   readonly content: string;
   readonly isDraft?: boolean | undefined;
+  /** The reply that matched, if it has a term that the text lacks. */
+  readonly reply?: Note | undefined;
   readonly keywords: readonly Keyword[];
   readonly isSynonymList?: boolean | undefined;
   readonly phrases: readonly RegExp[];
@@ -80,6 +83,18 @@ export interface Match {
   /** Those of the terms that no entry or guide has. */
   readonly unknownTerms?: ReadonlySet<string> | undefined;
   readonly findTerms: TermFinder;
+}
+
+/** The replies that came after an entry's text, and may have overtaken it. */
+export interface NewerReplies {
+  readonly count: number;
+  readonly newest: Note;
+}
+
+/** What a search knows of an entry's replies. */
+export interface EntryReplies {
+  readonly matching: readonly Note[];
+  readonly newer: NewerReplies | undefined;
 }
 
 export interface Hit<E> {
@@ -96,6 +111,9 @@ export interface Hit<E> {
   readonly isNamed?: boolean | undefined;
   /** Set if the query is the entry's ID, or its number on the hub. */
   readonly isIdentified?: boolean | undefined;
+  /** The query's terms that it has. */
+  readonly terms?: readonly string[] | undefined;
+  readonly newerReplies?: NewerReplies | undefined;
   readonly match: Match;
 }
 

@@ -8,6 +8,7 @@ import { toProse } from '../../model/fields/record-content';
 import { containsPhrases, removeLineLabel } from './field-labels';
 import type { TermFinder } from './query';
 import type { Hit, SearchableEntry } from './rank';
+import { quoteReply } from './reply-excerpts';
 import { splitWords } from './words';
 
 /** The maximum number of lines to scan per entry, because there can be many results and each can be long. */
@@ -30,7 +31,8 @@ function createLineFilter(content: string, findTerms: TermFinder): (line: string
 
 /** Returns the line with the most matching terms, choosing the first in a tie. */
 export function findBestLine({ entry, match, via }: Hit<SearchableEntry>): string {
-  const { phrases, findTerms, isDraft = false } = match;
+  const { phrases, findTerms, isDraft = false, reply } = match;
+  if (reply !== undefined) return `(reply) ${quoteReply(reply, match)}`;
   const content = toProse(getPreviewText(getEntryKind(entry), match.content));
   const isInformative = createLineFilter(content, findTerms);
 

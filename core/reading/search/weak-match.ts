@@ -20,12 +20,17 @@ const MAX_LISTED_WORDS = 5;
 const MAX_SCANNED_PARAGRAPHS = 500;
 
 /** Returns the query's words that occur in the result's title, its labels or a part of its text. */
-function findKeywords({ entry, match, corrections = [] }: Hit<Searchable>, text = match.content): Keyword[] {
+function findKeywords(
+  { entry, match, corrections = [] }: Hit<Searchable>,
+  text = `${match.content}\n\n${match.reply?.text ?? ''}`,
+): Keyword[] {
   const foundTerms = new Set(
     match.findTerms(`${getTitle(match.content).slice(0, 200)} ${getSearchLabels(entry)}\n${text}`),
   );
-  return match.keywords.filter(({ typed, terms }) =>
-    [...terms, ...(corrections.find(({ word }) => word === typed)?.terms ?? [])].some((term) => foundTerms.has(term)),
+  return match.keywords.filter(
+    ({ typed, terms, isIdentifier }) =>
+      (isIdentifier === true && text.includes(typed)) ||
+      [...terms, ...(corrections.find(({ word }) => word === typed)?.terms ?? [])].some((term) => foundTerms.has(term)),
   );
 }
 

@@ -156,7 +156,13 @@ export function toNotesJson({ notes, omitted }: EntryNotes): object {
   };
 }
 
-const toReplyJson = ({ sequence, client, at, text, format }: Note): object => ({ sequence, client, at, text, format });
+export const toReplyJson = ({ sequence, client, at, text, format }: Note): object => ({
+  sequence,
+  client,
+  at,
+  text,
+  format,
+});
 
 export function toRepliesJson({ notes, omitted }: EntryNotes): object {
   return notes.length === 0 ? {} : { replies: notes.map(toReplyJson), omitted_replies: omitted };

@@ -1,4 +1,4 @@
-/** Compares `ctx feed` and `ctx show` on two hubs, of which one has 5,000 unread replies. 1,000 are on the user's entry. */
+/** Compares `ctx feed`, `ctx show` and `ctx search` on two hubs, of which one has 5,000 unread replies. 1,000 are on the user's entry. */
 
 import { shareAs } from '../../integration/extension/support/team-hub';
 import { type HubProcess, startHub } from '../../support/hub-process';
@@ -13,7 +13,9 @@ import { atMost, figureRow, type Row } from '../report';
 import { loadTexts } from './texts';
 
 const OTHER_ENTRIES = 1_000;
-const COMMANDS = [['feed'], ['show', '1']] as const;
+const MAX_SEARCH_SLOWDOWN = 1.2;
+/** The second search has a word of every reply. */
+const COMMANDS = [['feed'], ['show', '1'], ['search', 'retry timeout'], ['search', 'release timeout']] as const;
 
 const row = (name: string, ours: number, unit: string, most?: number): Row =>
   figureRow({ group: 'replies', name, ours, unit, durability: '', ...(most && { goal: atMost(most) }) });
@@ -47,11 +49,14 @@ export const repliesGroup: Group = async ({ quick }) => {
       );
       // The first rounds fill the code cache.
       await alternate(3, jobs);
-      const [withoutMs = NaN, withMs = NaN] = (await alternate(quick ? 5 : 31, jobs)).map(({ wallMs }) => wallMs);
+      const isSearch = args[0] === 'search';
+      const times = await alternate(quick ? 5 : 31, jobs);
+      const [withoutMs = NaN, withMs = NaN] = times.map(({ wallMs, childCpuMs }) => (isSearch ? childCpuMs : wallMs));
+      const name = isSearch ? `CPU time of ctx ${args.join(' ')}` : `ctx ${args[0]}`;
       rows.push(
-        row(`ctx ${args[0]}, no replies`, withoutMs, 'ms'),
-        row(`ctx ${args[0]}, ${REPLY_COUNT} replies`, withMs, 'ms'),
-        row('… ratio', withMs / withoutMs, '', MAX_SLOWDOWN),
+        row(`${name}, no replies`, withoutMs, 'ms'),
+        row(`${name}, ${REPLY_COUNT} replies`, withMs, 'ms'),
+        row('… ratio', withMs / withoutMs, '', isSearch ? MAX_SEARCH_SLOWDOWN : MAX_SLOWDOWN),
       );
     }
     return rows;

@@ -9,6 +9,7 @@
 import { ADOPTION_ID_PREFIX, isAdoptionEntry } from '../../../model/entry/adoption-id';
 import type { Cursor } from '../../../model/protocol/log-line';
 import type { Sqlite } from '../../database/sqlite';
+import { insertReplies, selectAllReplies } from '../reply-table';
 
 const SHARED_VERSION = 6;
 
@@ -59,8 +60,8 @@ function convertProgress(sql: Sqlite): void {
 function dropAllBut(sql: Sqlite, keptTables: readonly string[]): void {
   for (const name of listNames(sql, 'trigger')) sql.exec(`drop trigger "${name}"`);
   for (const name of UNUSED_INDEXES) sql.exec(`drop index if exists ${name}`);
-  // The full-text index has tables of its own, which go with it.
-  sql.exec('drop table if exists words');
+  // A full-text index has tables of its own, which go with it.
+  sql.exec('drop table if exists words; drop table if exists reply_words');
   for (const name of listNames(sql, 'table')) if (!keptTables.includes(name)) sql.exec(`drop table "${name}"`);
 }
 
@@ -106,5 +107,6 @@ export function rebuildCache(sql: Sqlite, version: number, statements: string): 
     deleteNotesIfCleared(sql);
     deleteAdoptionEntries(sql);
   }
+  insertReplies(sql, selectAllReplies(sql));
   sql.exec('insert into unindexed select sequence from entries');
 }

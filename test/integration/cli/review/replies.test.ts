@@ -119,13 +119,12 @@ story('replies', function () {
     for (const folder of [ada, bob, cy]) assert.deepEqual((await folder.json<Feed>('feed')).entries, []);
   });
 
-  it("don't clear a flag, and stay out of search, the export and agents' context", async () => {
+  it("don't clear a flag, and stay out of the export and agents' context", async () => {
     await cy.print('reply', '1', 'An otter case');
     const { flags, answers } = await ada.json<Feed>('feed');
     assert.deepEqual([flags.length, answers.length], [1, 0]);
     assert.deepEqual(listTexts((await show(bob, '1')).notes), ['It locks us out']);
 
-    assert.doesNotMatch((await bob.run('search', 'otter')).stdout, /Rotate keys/);
     await bob.print('sync');
     for (const text of [readExport(bob), await bob.print('agent', '--include-hub')]) {
       assert.match(text, /Rotate keys/);
