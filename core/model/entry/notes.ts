@@ -96,6 +96,8 @@ export function formatNoteText(text: string): string {
   return escapeLine(line.length > MAX_REASON_LENGTH ? `${line.slice(0, MAX_REASON_LENGTH).toWellFormed()}…` : line);
 }
 
+export const getNoteDay = ({ at }: Pick<Note, 'at'>): string => /^\d{4}-\d\d-\d\d/.exec(at)?.[0] ?? '';
+
 export const formatUndatedNote = (note: Note): string =>
   note.text === '' ? describeNote(note) : `${describeNote(note)}: ${formatNoteText(note.text)}`;
 
