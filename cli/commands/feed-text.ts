@@ -18,7 +18,6 @@ import { getStageNotes, listCredits } from '../../core/model/entry/stage-notes';
 import { toPlainTitle, toSingleLine } from '../../core/model/entry/untrusted-text';
 import { buildEntryLink, type LinkedHub } from '../../core/model/protocol/entry-link';
 import { extractSummary } from '../../core/reading/search/excerpts';
-import { splitWholeSentences } from '../../core/reading/search/first-sentence';
 import { getOriginBeside, type ReceivedView } from '../../core/reading/view/entry-view';
 import { findRetirementReason } from '../../core/reading/view/retirement-reason';
 import { toWrittenLines } from '../common/note-lines';
@@ -231,9 +230,8 @@ export function formatFeedDigest(
       `\`ctx show ${item.number}\``,
     ];
     if (hub.webAddress !== undefined) details.push(buildEntryLink(hub, item.number, item.first_id));
-    const [sentence = ''] = splitWholeSentences(extractSummary(getPreviewText(item.kind, item.content)));
     // For a retired entry, show the reason, because what the entry said no longer applies.
-    const text = findRetirementReason(item) ?? sentence;
+    const text = findRetirementReason(item) ?? extractSummary(getPreviewText(item.kind, item.content));
     const summary = text === '' ? '' : `  ${quoteForChat(text)}\n`;
     return `- ${item.label ?? getKindInfo(item.kind).name}${labels}: ${details.join(' · ')}\n${summary}`;
   };

@@ -35,7 +35,7 @@ import { describeChangeLinks, formatLabeledTitle } from '../../core/reading/code
 import { formatDiffReview } from '../../core/reading/review/diff-relevance';
 import type { ReviewFinding } from '../../core/reading/review/findings';
 import { describeLogFinding, type LogFinding } from '../../core/reading/review/log-findings';
-import { extractSentences } from '../../core/reading/search/excerpts';
+import { extractSummary } from '../../core/reading/search/excerpts';
 import { toEntryJson } from '../../core/reading/view/entry-json';
 import { type EntryView, getShortName } from '../../core/reading/view/entry-view';
 import { findCommandName } from '../common/command-names';
@@ -212,7 +212,7 @@ async function printDecisions(
     const lines = [
       `${shortIds[index] ?? entry.label ?? entry.id}  ${label}${toTitleLine(entry.title)}`,
       ...getWarnings(entry, wording).map(formatWarning),
-      entry.stage === 'obsolete' ? '' : extractSentences(entry.content),
+      entry.stage === 'obsolete' ? '' : extractSummary(entry.content),
       describeChangeLinks(links),
     ];
     io.stdout(`${lines.filter((line) => line !== '').join('\n    ')}\n`);

@@ -16,7 +16,7 @@ import { findCitations } from '../../core/reading/code-links/citations';
 import { type FileLink, isCode, groupByEntry } from '../../core/reading/code-links/file-links';
 import { toLinkedJson } from '../../core/reading/code-links/link-json';
 import { describeLinks } from '../../core/reading/code-links/link-text';
-import { extractSentences } from '../../core/reading/search/excerpts';
+import { extractSummary } from '../../core/reading/search/excerpts';
 import type { EntryView } from '../../core/reading/view/entry-view';
 import { resolveCodeLocation } from '../common/code-location';
 import { formatEntryLines } from '../common/entry-output';
@@ -76,10 +76,7 @@ async function runWhy(typedPath: string, flags: JsonFlag, { io }: CommandContext
   const rows = formatEntryLines(entries, true, io, await listNames(catalog, entries));
   for (const [index, { entry, links }] of linked.entries()) {
     // An obsolete entry's row names its successor, and its summary is outdated.
-    const details = [
-      entry.stage === 'obsolete' ? '' : extractSentences(entry.content),
-      capitalize(describeLinks(links)),
-    ];
+    const details = [entry.stage === 'obsolete' ? '' : extractSummary(entry.content), capitalize(describeLinks(links))];
     const detailRows = details.filter((text) => text !== '').map((text) => formatRow([[`    ${text}`, 'dim']], style));
     io.stdout(getAt(rows, index) + detailRows.join(''));
   }

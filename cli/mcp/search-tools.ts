@@ -23,7 +23,7 @@ import { isRuleReference } from '../../core/model/entry/rule-id';
 import { describeLinks } from '../../core/reading/code-links/link-text';
 import { parseGuideId, parseSectionReference } from '../../core/reading/page/section-reference';
 import { SHORT_ANSWER_RESULTS } from '../../core/reading/search/answer';
-import { extractSentences } from '../../core/reading/search/excerpts';
+import { extractSummary } from '../../core/reading/search/excerpts';
 import { describeExpiredDrafts } from '../../core/reading/search/expired-drafts';
 import { listEntryHits, type MixedHit } from '../../core/reading/search/guide-hits';
 import { parseQuery } from '../../core/reading/search/search';
@@ -67,7 +67,7 @@ async function searchByPath(catalog: Catalog, text: string, query: EntryQuery) {
     const isMatch = createEntryTest(query, catalog.project);
     const hits = linked
       .filter(({ entry }) => isMatch(entry))
-      .map(({ entry, links }) => ({ entry, line: `(${describeLinks(links)}) ${extractSentences(entry.content)}` }));
+      .map(({ entry, links }) => ({ entry, line: `(${describeLinks(links)}) ${extractSummary(entry.content)}` }));
     return { hits, notice: problem === undefined ? '' : `The file ${problem}, so it wasn't searched for citations. ` };
   } catch (error) {
     if (error instanceof HubError && error.code === 'usage') return NO_RESULT;

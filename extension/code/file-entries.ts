@@ -6,7 +6,7 @@ import { getStateLabel } from '../../core/model/entry/stage';
 import { toPlainTitle } from '../../core/model/entry/untrusted-text';
 import { groupByEntry } from '../../core/reading/code-links/file-links';
 import { describeLinks, formatLabeledTitle } from '../../core/reading/code-links/link-text';
-import { extractSentences } from '../../core/reading/search/excerpts';
+import { extractSummary } from '../../core/reading/search/excerpts';
 import type { EntryView } from '../../core/reading/view/entry-view';
 import { toQuickPickText, withoutIcons } from '../common/safe-text';
 import { showInfo } from '../common/vscode-helpers';
@@ -60,7 +60,7 @@ export class FileEntries implements vscode.Disposable {
     const items = groupByEntry(linked.links).map(({ entry, links }) => ({
       label: toQuickPickText(formatLabeledTitle(entry)),
       description: withoutIcons([getStateLabel(entry) ?? [], describeLinks(links)].flat().join(', ')),
-      detail: withoutIcons(extractSentences(entry.content)),
+      detail: withoutIcons(extractSummary(entry.content)),
       iconPath: new vscode.ThemeIcon(getTypeInfo(entry.type).icon),
       entry,
     }));
@@ -83,7 +83,7 @@ export class FileEntries implements vscode.Disposable {
       return {
         // A lens swallows a plain space after an icon.
         title: `$(${getTypeInfo(entry.type).icon})\u00A0${label}${withoutIcons(toPlainTitle(formatLabeledTitle(entry), MAX_TITLE_LENGTH))}`,
-        tooltip: extractSentences(entry.content),
+        tooltip: extractSummary(entry.content),
         command: getOpenCommand(linked.project, entry),
       };
     };

@@ -22,7 +22,7 @@ import { findReferences, findSuccessorReference } from '../../core/model/lifecyc
 import { formatLabeledTitle } from '../../core/reading/code-links/link-text';
 import type { LinkTarget } from '../../core/reading/page/links';
 import { mayHaveImage } from '../../core/reading/page/list-images';
-import { extractSentences } from '../../core/reading/search/excerpts';
+import { extractSummary } from '../../core/reading/search/excerpts';
 import type { EntryView, ReceivedView } from '../../core/reading/view/entry-view';
 import { findRetirementReason } from '../../core/reading/view/retirement-reason';
 import { toMessageText } from '../common/safe-text';
@@ -357,7 +357,7 @@ export async function renderListedEntry(
   const pathLinks = toPathLinks(targets, { source, origin, path: entry.path, owner: undefined });
   const paths = new Map([...pathLinks].map(([path, target]) => [path, withoutImage(target)]));
 
-  const summary = isLong ? extractSentences(blankFencedCode(shown.content)) : undefined;
+  const summary = isLong ? extractSummary(blankFencedCode(shown.content)) : undefined;
   // If only a part of the text is shown, quote the line that mentions the user.
   const isPartial = isLong || change?.isEnough === true;
   const quote = isPartial && mentioned !== undefined ? quoteMention(shown.content, mentioned) : undefined;

@@ -32,7 +32,7 @@ import {
 } from '../../core/model/lifecycle/version-history';
 import { repositoryClientName } from '../../core/model/protocol/roles';
 import { formatLabeledTitle } from '../../core/reading/code-links/link-text';
-import { extractSentences } from '../../core/reading/search/excerpts';
+import { extractSummary } from '../../core/reading/search/excerpts';
 import { findRetirementReason } from '../../core/reading/view/retirement-reason';
 import {
   type EntryLinks,
@@ -251,7 +251,7 @@ function renderByline(entry: ShownEntry, namesEditor: boolean, { omitsProject = 
 
 function describeLead(entry: ShownEntry, links: EntryLinks): RecordLead {
   const { content, doubt, held } = entry;
-  const sentence = extractSentences(content);
+  const sentence = extractSummary(content);
   const isReplaced = findSuccessor(entry, links) !== undefined;
   const label = (isReplaced ? 'replaced' : getStateLabel(entry)) ?? (doubt === undefined ? undefined : 'check status');
   if (label !== undefined)

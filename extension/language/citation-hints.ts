@@ -12,7 +12,7 @@ import { getStateLabel } from '../../core/model/entry/stage';
 import { listCredits } from '../../core/model/entry/stage-notes';
 import { toSafeName, toSingleLine, toPlainTitle } from '../../core/model/entry/untrusted-text';
 import type { Citation } from '../../core/reading/code-links/citations';
-import { extractSentences } from '../../core/reading/search/excerpts';
+import { extractSummary } from '../../core/reading/search/excerpts';
 import type { EntryView } from '../../core/reading/view/entry-view';
 
 export interface CitationHint {
@@ -38,7 +38,7 @@ export function describeCitedEntry(entry: EntryView, project: string): CitationH
   if (date !== undefined) credits.push(toSingleLine(date.slice(0, 'YYYY-MM-DD'.length)));
 
   const warnings = getWarnings(entry);
-  const summary = extractSentences(content);
+  const summary = extractSummary(content);
   return { title: toPlainTitle(entry.title), warnings, summary, credits: credits.join(' · ') };
 }
 

@@ -15,7 +15,7 @@ import type { ReadFilter } from '../../core/model/protocol/read-access';
 import type { ChainRow, IndexRow, IndexRows } from '../../core/model/protocol/web-api';
 import { Mentions } from '../../core/reading/code-links/mentions';
 import { countOvertaking, toForgotten } from '../../core/reading/review/log-findings';
-import { extractSentences } from '../../core/reading/search/excerpts';
+import { extractSummary } from '../../core/reading/search/excerpts';
 import type { ReceivedView } from '../../core/reading/view/entry-view';
 import { CURRENT_CONDITION, READER_CTE, toLimitParams } from './index-queries';
 
@@ -84,7 +84,7 @@ function toIndexRow(entry: ReceivedView): IndexRow {
 
 const toSummarizedRow = (entry: ReceivedView): IndexRow => ({
   ...toIndexRow(entry),
-  summary: entry.kind === 'decision' ? extractSentences(entry.content) : undefined,
+  summary: entry.kind === 'decision' ? extractSummary(entry.content) : undefined,
 });
 
 function loadProject({ sql, reader, entries }: ProjectReader, project: string, stateKey: string): IndexedProject {

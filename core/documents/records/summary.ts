@@ -114,7 +114,7 @@ const POINTING_PHRASE = new RegExp(
 const BREAKS_OFF = /\b(?:because|will|to|that|are|is)$/;
 
 /** Completes "We will:" with the list below it. Without a list, keeps what the sentence says by itself. */
-export function completeLeadIn(leadIn: string, items: readonly string[]): string {
+function completeLeadIn(leadIn: string, items: readonly string[]): string {
   const start = leadIn.replace(LEAD_IN_END, '');
   if (items.length > 0) {
     const clauses = items.map((item) => (splitSentences(item)[0] ?? '').replace(/ ?[.,;:。]$/, ''));

@@ -3,7 +3,7 @@
 import { toTitleLine, wrapInFence } from '../../model/entry/untrusted-text';
 import { type LinkedEntry, type ChangeLink, MAX_CHANGE_DECISIONS } from '../../reading/code-links/file-links';
 import { describeChangeLinks } from '../../reading/code-links/link-text';
-import { extractSentences } from '../../reading/search/excerpts';
+import { extractSummary } from '../../reading/search/excerpts';
 
 export const REMINDER_OPENING = 'This project has decisions about code that you changed.';
 const ADVICE = [
@@ -15,7 +15,7 @@ export function formatReminder(decisions: readonly LinkedEntry<ChangeLink>[]): s
   if (decisions.length === 0) return '';
   const items = decisions.slice(0, MAX_CHANGE_DECISIONS).map(({ entry, links }) => {
     const { id, label = id, title, content } = entry;
-    const lines = [`${toTitleLine(title)} (${label})`, extractSentences(content), describeChangeLinks(links)];
+    const lines = [`${toTitleLine(title)} (${label})`, extractSummary(content), describeChangeLinks(links)];
     return lines.filter((line) => line !== '').join('\n  ');
   });
   const omittedCount = decisions.length - items.length;

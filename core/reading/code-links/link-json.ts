@@ -1,13 +1,13 @@
 /** Serializes an entry with its links, for `ctx why` and `ctx review`. */
 
-import { extractSentences } from '../search/excerpts';
+import { extractSummary } from '../search/excerpts';
 import { toEntryJson } from '../view/entry-json';
 import type { LinkedEntry, FileLink, ChangeLink } from './file-links';
 
 export function toLinkedJson({ entry, links }: LinkedEntry<FileLink & Partial<ChangeLink>>): object {
   return {
     ...toEntryJson(entry),
-    summary: extractSentences(entry.content),
+    summary: extractSummary(entry.content),
     links: links.map(({ kind, text, file, lines, isAmbiguous, pending }) => ({
       kind,
       text,

@@ -7,7 +7,7 @@ import { isBookkeepingField } from '../../model/fields/field-table';
 import { parseEntryText } from '../../model/fields/parse';
 import { toPlainText } from '../../model/fields/plain';
 import { parseRecordContent, toProse } from '../../model/fields/record-content';
-import { extractSentences } from './excerpts';
+import { extractSummary } from './excerpts';
 import { readBestPart } from './page-parts';
 import {
   buildPassage,
@@ -71,7 +71,7 @@ function findTextExcerpts({ entry, match }: Hit<SearchableEntry>, position: numb
     parseEntryText(content).fields.some(
       ({ key, value }) => key === 'lesson' || (key === 'decision' && !value.startsWith(title)),
     );
-  const summary = hasConclusion ? extractSentences(content) : '';
+  const summary = hasConclusion ? extractSummary(content) : '';
   if (summary !== '' && position >= DETAILED_RESULTS) return { summary, prefix };
 
   const body = toProse(removeQuestions(content)).slice(title.length).replace(/^\n\n/, '');

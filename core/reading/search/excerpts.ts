@@ -1,9 +1,8 @@
 /** Extracts fields and short plain-text excerpts from an entry's text, in linear time. */
 
 import { splitRecord } from '../../documents/records/formats/decision-record';
-import { normalizeFieldName } from '../../documents/records/formats/field-names';
+import { classifyFieldName, normalizeFieldName } from '../../documents/records/formats/field-names';
 import { addFieldHeadings } from '../../documents/records/formats/inferred-headings';
-import { findLabeledParts } from '../../documents/records/formats/labels';
 import { findHeadings } from '../../documents/records/formats/section-tree';
 import { hasStatedSummary, readStatedSummary } from '../../documents/records/summary';
 import { getTitle } from '../../model/entry/entry';
@@ -22,7 +21,7 @@ import {
 } from '../../model/fields/record-content';
 import { nameOptions } from './chosen-option';
 import { removeLineLabel } from './field-labels';
-import { findFirstSentence, startsWithLabel } from './first-sentence';
+import { findOpening, startsWithLabel } from './opening';
 
 /** Returns a status for a short label. A successor doesn't fit in it, so that is shown as a link among the fields. */
 const shortenStatus = (status: string): string =>
@@ -58,6 +57,7 @@ const CONCLUSION_FIELDS = ['decision', 'lesson'];
 const HEADING = /^ {0,3}#{1,6} /m;
 
 const MAX_PASSAGE_CHARS = 200;
+const MAX_OPENING_CHARS = 300;
 const MAX_SUMMARY_CHARS = 400;
 
 /** Returns the first words of a text with sections, up to a heading. */
@@ -68,25 +68,43 @@ function selectLead(text: string): string {
   return [text.slice(0, headings[0]?.start), ...sections].find((lead) => lead.trim() !== '') ?? text;
 }
 
-const toSummaryLine = (text: string, getDocument: () => string, maxLength: number): string =>
-  toSingleLine(nameOptions(text, getDocument), maxLength);
-
-function readOpening(title: string, body: string): string {
-  const sentence = findFirstSentence(body) ?? '';
-  return normalizeFieldName(sentence) === normalizeFieldName(title) ? '' : sentence;
+/** Cuts a text that is too long after a whole word, unless it is in a script without spaces. */
+function cutAtLength(text: string, maxLength: number): string {
+  const line = toSingleLine(text, maxLength);
+  return text.length <= maxLength ? line : line.replace(/[.,;:]? \S{0,30}…$/, '…');
 }
 
-/** Sums a document up by its decision or summary section, or else by its first sentence. */
+const toSummaryLine = (text: string, getDocument: () => string, maxLength: number): string =>
+  cutAtLength(nameOptions(text, getDocument), maxLength);
+
+function readOpening(title: string, body: string): string {
+  const opening = findOpening(body) ?? '';
+  return normalizeFieldName(opening) === normalizeFieldName(title) ? '' : cutAtLength(opening, MAX_OPENING_CHARS);
+}
+
+/** Sums a document up by its decision or summary section, or else by its first paragraph. */
 const summarizeDocument = (title: string, body: string): string =>
   readStatedSummary(title, splitRecord(`# Title\n${body}`)) || readOpening(title, body);
 
-/** Unless a record has a decision or summary section, its stored summary is a guess from any of the others. */
+/** Unless a record has a decision or summary section, its stored summary is a guess, or comes from its front matter. */
 function summarizeRecord({ title, summary, document }: RecordContent): string {
+  if (document.trim() === '') return summary;
   const { frontMatter, body } = splitDocument(document);
-  const settings = findLabeledParts(frontMatter.replaceAll('\n', '\n\n')).parts;
   const text = addFieldHeadings(body);
-  const isStated = text.trim() === '' || hasStatedSummary(splitRecord(`# Title\n${text}`, settings));
-  return isStated ? summary : readOpening(title, text);
+  const record = splitRecord(`# Title\n${text}`);
+  if (!hasStatedSummary(record)) return readOpening(title, text);
+  const stated = frontMatter === '' ? summary : readStatedSummary(title, record);
+  if (stated !== '') return stated;
+
+  // The decision only repeats the title, so give the reason, however short it is.
+  const context = record.parts.find(({ name }) => classifyFieldName(name) === 'context')?.text ?? '';
+  return readOpening(title, text) || cutAtLength(toPlainText(selectLead(context)), MAX_OPENING_CHARS);
+}
+
+function removeFrontMatter(content: string): string {
+  const title = getTitle(content);
+  const { frontMatter, body } = splitDocument(content.slice(title.length).trimStart());
+  return frontMatter === '' ? content : `${title}\n\n${body.trimStart()}`;
 }
 
 /** Returns a one-line summary that doesn't repeat the entry's title. */
@@ -95,7 +113,7 @@ export function extractSummary(content: string): string {
   if (record !== undefined)
     return toSummaryLine(toPlainText(summarizeRecord(record)), () => record.document, MAX_SUMMARY_CHARS);
 
-  const { raw, fields } = parseEntryText(content.slice(0, MAX_CONVERTED_CHARS));
+  const { raw, fields } = parseEntryText(removeFrontMatter(content.slice(0, MAX_CONVERTED_CHARS)));
   const title = getTitle(raw);
   const contentFields = fields.filter(({ key, span }) => span.start > 0 && !isBookkeepingField(key));
   const listValues = (name: string): string[] =>
@@ -136,13 +154,4 @@ export function extractSummary(content: string): string {
 export function toSummaryContent(content: string): string | undefined {
   const record = parseRecordContent(content);
   return record && replaceDocument(content, summarizeRecord(record));
-}
-
-/** Like {@link extractSummary}, but drops a last sentence that doesn't fit. */
-export function extractSentences(content: string): string {
-  const summary = extractSummary(content);
-  if (!summary.endsWith('…')) return summary;
-
-  const wholeSentences = /^.{40,}[.!?](?= \p{Lu})/u.exec(summary)?.[0];
-  return wholeSentences ?? summary;
 }

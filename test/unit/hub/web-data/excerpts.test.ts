@@ -43,9 +43,10 @@ describe("an entry's excerpts", () => {
 
   const LATER = '\n\n## Cold disks\n\nThey are slow. Support expects a banner that we will show. We decided on blue.';
   const OPENING = 'Old photos move to cheaper disks after a year.';
+  const ABBREVIATED = 'Die Sperre gilt ggf. Montags nicht. Am 3. März fiel ca. 1 Stunde aus.';
   for (const [name, text, expected = OPENING] of [
-    ['its opening, and not a later intention', `${OPENING} Recent ones stay.`],
-    ['a sentence that starts with the title', 'Tiers save money. Much.', 'Tiers save money.'],
+    ['its opening, and not a later intention', `${OPENING}\n\nRecent ones stay.`],
+    ['a sentence that starts with the title', 'Tiers save money.', 'Tiers save money.'],
     ['prose after a label without a colon', `**Owner** Kim Example, Lee Sample\n\n## Background\n\n${OPENING}`],
     ['prose directly below labels', `Owner: Kim Example\nReviewed by: the storage team\n${OPENING}`],
     ['prose after a list of labels', `- Start date: 2026-01-05\n- Issue: [#12](https://example.org/12)\n\n${OPENING}`],
@@ -55,9 +56,12 @@ describe("an entry's excerpts", () => {
     ],
     ['prose after names', `By Kim Example, Lee Sample.\n\n## Attendees\n\nKim and Lee came.\n\n## Notes\n\n${OPENING}`],
     ['prose after a status', `## Status\n\nUnder review by the team.\n\n## Idea\n\n${OPENING}`],
-    ['a sentence with a date', 'Am 3. März fiel ca. 1 Stunde aus. Danach nicht.', 'Am 3. März fiel ca. 1 Stunde aus.'],
-    ['a sentence with an ordinal', 'Im 3. Quartal ziehen wir um. Bald.', 'Im 3. Quartal ziehen wir um.'],
-    ['a sentence that ends with a number', 'We moved to Node 20. It is faster.', 'We moved to Node 20.'],
+    ['its whole first paragraph', ABBREVIATED, ABBREVIATED],
+    [
+      'the start of a long paragraph',
+      `${'We keep them. '.repeat(21)}Not everlastingly.`,
+      `${'We keep them. '.repeat(21)}Not…`,
+    ],
     ['a sentence and its list', 'We have two tiers:\n\n- Fast\n- Cheap', 'We have two tiers: Fast; Cheap'],
     ['nothing if it is a list of statements', '- Kim says that the disks are nearly full\n- Lee agrees', ''],
     ['a sentence before code', 'Say we have this disk:\n\n    sda\n\nIt is slow.', 'Say we have this disk…'],
@@ -86,6 +90,27 @@ describe("an entry's excerpts", () => {
   it('keep the stored summary of an ADR with a decision section', () => {
     const document = `${OPENING}\n\n## Decision\n\nUse tapes.`;
     assert.equal(extractSummary(recordContent({ summary: 'As it was stored.', document })), 'As it was stored.');
+  });
+
+  it('never consist of front matter', () => {
+    for (const frontMatter of [
+      '---\nowner: kim\n---',
+      '---\nsummary: This is what the site shows.\n---',
+      '+++\nweight = 3\n+++',
+    ])
+      for (const body of ['', OPENING, `### Idea\n\n${OPENING}`]) {
+        const document = `${frontMatter}\n\n${body}`;
+        const expected = body === '' ? '' : OPENING;
+        assert.equal(extractSummary(`Tiers\n\n${document}`), expected, document);
+        assert.equal(extractSummary(recordContent({ summary: 'This is what the site shows.', document })), expected);
+      }
+  });
+
+  it("give an ADR's reason if its decision only repeats the title", () => {
+    for (const reason of [OPENING, 'Cheaper']) {
+      const document = `## Status\n\nAccepted\n\n## Context\n\n${reason}\n\n## Decision\n\nUse tiers`;
+      assert.equal(extractSummary(recordContent({ title: 'Use tiers', document })), reason);
+    }
   });
 
   it('show only the text of a reference link', () => {

@@ -1,6 +1,7 @@
 /**
- * Finds the sentence with which a document opens, for display. Nothing here is stored or hashed, so it may change
- * freely, unlike the summary in an ADR's entry and the `splitSentences` behind that.
+ * Finds the paragraph with which a document opens, for display. Nothing here is stored or hashed, so it may change
+ * freely, unlike the summary in an ADR's entry. It never looks for the end of a sentence, because the period of an
+ * abbreviation looks the same, and stopping there can cut off a "not".
  */
 
 import { type MarkdownBlock, scanBlocks } from '../../base/blocks';
@@ -8,36 +9,10 @@ import { isTableRule } from '../../base/table-row';
 import { PROPERTY_SECTION } from '../../documents/records/formats/decision-record';
 import { classifyFieldName, normalizeFieldName } from '../../documents/records/formats/field-names';
 import { toPlainText } from '../../documents/records/plain-text';
-import { BOILERPLATE, completeLeadIn } from '../../documents/records/summary';
-import { findDate } from '../../model/context-files/dates';
+import { BOILERPLATE } from '../../documents/records/summary';
 import { isPlaceholder } from '../../model/context-files/fields';
 import { isBookkeepingField } from '../../model/fields/field-table';
-import { MAX_CONVERTED_CHARS, splitSentences } from '../../model/fields/plain';
-
-/** Matches an ordinal number after a German article, as in "im 3. Quartal", and a person's title. */
-const UNFINISHED_END =
-  /(?:^|\s)(?:(?:[aiAI]m|[Vv]om|[Zz]u[mr]|[Bb]eim|[Dd](?:e[mnrs]|ie|as)) \d{1,3}|Dr|Mr?s|Mr|Prof)\.$/;
-
-/** Whether the period between two parts of a text belongs to a number or an abbreviation. */
-function isWithinSentence(before: string, after: string): boolean {
-  const end = before.slice(-20);
-  // As in "ca. 5 GB" or "Jan. 5".
-  if (UNFINISHED_END.test(end) || (/(?:^|\s)\p{L}{2,4}\.$/u.test(end) && /^\d/.test(after))) return true;
-  const day = /(?:^|\s)(\d{1,2}\.)$/.exec(end)?.[1];
-  const month = /^\p{L}{3,12}/u.exec(after)?.[0];
-  return day !== undefined && month !== undefined && findDate(`${day} ${month} 2000`) !== undefined;
-}
-
-/** Splits a line of plain text into sentences, but not at the period in a date such as "3. März". */
-export function splitWholeSentences(line: string): readonly string[] {
-  const sentences: string[] = [];
-  let previous = '';
-  for (const part of splitSentences(line)) {
-    sentences.push(isWithinSentence(previous, part) ? `${sentences.pop() ?? ''} ${part}` : part);
-    previous = part;
-  }
-  return sentences;
-}
+import { MAX_CONVERTED_CHARS } from '../../model/fields/plain';
 
 /** Up to three words. More before a colon are the start of a sentence. */
 const LABEL_NAME = String.raw`([\p{L}\p{N}()/&'-]{1,20}(?: [\p{L}\p{N}()/&'-]{1,20}){0,2})`;
@@ -126,15 +101,14 @@ function listItems(source: string, blocks: readonly MarkdownBlock[], start: numb
   return items;
 }
 
-/** Returns a paragraph's first sentence that isn't a cross-reference or a template's hint. */
-function takeSentence(prose: string, listFollowingItems: () => readonly string[]): string | undefined {
-  const sentence = splitWholeSentences(toPlainText(prose)).find(
-    (text) => !BOILERPLATE.test(text) && !isPlaceholder(text),
-  );
-  if (sentence === undefined || !/[:：]$/.test(sentence)) return sentence;
-  const items = listFollowingItems();
-  // The sentence continues with an example or a table, which a summary has no room for.
-  return items.length === 0 ? `${sentence.slice(0, -1)}…` : completeLeadIn(sentence, items);
+/** Returns a paragraph's text, with the list that it introduces, unless it is a cross-reference or a template's hint. */
+function readParagraph(prose: string, listFollowingItems: () => readonly string[]): string | undefined {
+  const text = toPlainText(prose);
+  if (BOILERPLATE.test(text) || isPlaceholder(text)) return undefined;
+  if (!/[:：]$/.test(text)) return text;
+  const items = listFollowingItems().map((item) => item.replace(/[.,;]$/, ''));
+  // The paragraph continues with an example or a table, which a summary has no room for.
+  return items.length === 0 ? `${text.slice(0, -1)}…` : `${text} ${items.join('; ')}`;
 }
 
 /** How many sections belong to a document's opening. A paragraph further down is about a detail. */
@@ -167,11 +141,11 @@ const TIMED_LINE = /^\W{0,3}\d{1,2}[:.]\d\d\b/;
 const REMARK = /^([*_])[^\s*_].*[^*_]\1\.?$/s;
 
 /**
- * Returns a document's first whole sentence of prose, after any metadata. There is none if the document goes straight
+ * Returns a document's first paragraph of prose, after any metadata. There is none if the document goes straight
  * into a list of statements or a timeline, whose first line doesn't speak for the rest.
  * @param markdown the text below the title
  */
-export function findFirstSentence(markdown: string): string | undefined {
+export function findOpening(markdown: string): string | undefined {
   const source = markdown.slice(0, MAX_CONVERTED_CHARS);
   const blocks = listOpeningBlocks(source);
   let listEnd = 0;
@@ -184,8 +158,8 @@ export function findFirstSentence(markdown: string): string | undefined {
     if (isListedStatement || TIMED_LINE.test(prose)) return undefined;
     // A quote at the top is a notice.
     if (block.depth > 0 || REMARK.test(prose)) continue;
-    const sentence = takeSentence(prose, () => listItems(source, blocks, index + 1));
-    if (sentence !== undefined) return sentence;
+    const text = readParagraph(prose, () => listItems(source, blocks, index + 1));
+    if (text !== undefined) return text;
   }
   return undefined;
 }
