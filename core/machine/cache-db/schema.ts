@@ -16,6 +16,7 @@
 import { REPLACES_MARKER } from '../../model/fields/markers';
 import type { Schema } from '../database/database';
 import { PARTIAL_INDEX_STATEMENTS } from './partial-indexes';
+import { insertReplies, selectAllReplies } from './reply-table';
 import { COUNT_STATEMENTS } from './stored-counts';
 import { rebuildCache } from './upgrade/rebuild-cache';
 
@@ -115,5 +116,9 @@ const STATEMENTS = `
 export const CACHE_SCHEMA: Schema = {
   version: CACHE_VERSION,
   statements: STATEMENTS,
-  upgrade: (sql, version) => rebuildCache(sql, version, STATEMENTS),
+  upgrade(sql, version) {
+    rebuildCache(sql, version, STATEMENTS);
+    // Storing the replies again indexes them.
+    insertReplies(sql, selectAllReplies(sql));
+  },
 };

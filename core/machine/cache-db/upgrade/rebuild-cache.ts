@@ -9,7 +9,6 @@
 import { ADOPTION_ID_PREFIX, isAdoptionEntry } from '../../../model/entry/adoption-id';
 import type { Cursor } from '../../../model/protocol/log-line';
 import type { Sqlite } from '../../database/sqlite';
-import { insertReplies, selectAllReplies } from '../reply-table';
 
 const SHARED_VERSION = 6;
 
@@ -107,6 +106,5 @@ export function rebuildCache(sql: Sqlite, version: number, statements: string): 
     deleteNotesIfCleared(sql);
     deleteAdoptionEntries(sql);
   }
-  insertReplies(sql, selectAllReplies(sql));
   sql.exec('insert into unindexed select sequence from entries');
 }
