@@ -73,6 +73,8 @@ for (const [release, checkCount] of [
         .readFileSync(script, 'utf8')
         // The script of 0.7.0 expects `elsewhere` for another node's mirror. Every node now knows the mirror's real state.
         .replace(`$' same mirror-elsewhere`, () => String.raw`$|\.state$' same mirror-elsewhere`)
+        // The ID of a new edit now has the project's salt, so it isn't the one that 0.8.0 derived.
+        .replace('same accept-record ', () => String.raw`LOOSE='\.share\.id$' same accept-record `)
         // A backup that is restored into an empty directory now lets nobody in until an operator confirms the list.
         .replaceAll('restore backup ', 'restore backup --confirm-access ');
       fs.writeFileSync(script, text);

@@ -78,6 +78,7 @@ describe('a cluster backup used to start another cluster', () => {
   }
 
   const single = async (dataDir: string): Promise<void> => {
+    succeeded(await hubCommand(dataDir, 'confirm-access'));
     const hub = await startHub({ dataDir });
     assert.ok(await knows(hub, token));
     await hub.stop();
@@ -88,6 +89,7 @@ describe('a cluster backup used to start another cluster', () => {
     const [port = 0] = await freePorts(1);
     const { secretFile } = cluster;
     const first = await startNode({ dataDir, port, secretFile, peers: [`127.0.0.1:${port}`] });
+    succeeded(await hubCommand(dataDir, 'confirm-access'));
     const carol = await registerClient(first, 'gamma', 'carol@tower');
     assert.ok(await knows(first, token));
     assert.ok(await knows(first, carol.token), 'a client that registers is known');

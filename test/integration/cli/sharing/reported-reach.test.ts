@@ -20,7 +20,9 @@ describe('the reported reach of a change (needs Git)', () => {
     assert.match(await output(ada, 'share', '--id', id), /is hidden.*ctx hub unhide/);
     await output(ada, 'sync');
     assert.match(await output(ada, 'share', '--id', id), /is hidden/);
-    assert.deepEqual(await json(ada, 'share', '--id', id), visibleResult);
+    const { entries } = visibleResult as { entries: object[] };
+    const hiddenResult = { ...visibleResult, entries: entries.map((entry) => ({ ...entry, withheld: 'hidden' })) };
+    assert.deepEqual(await json(ada, 'share', '--id', id), hiddenResult);
 
     await mark('unhide');
     assert.doesNotMatch(await output(ada, 'share', '--id', id), /hidden/);

@@ -26,7 +26,7 @@ describe('session', () => {
       countEvent: () => undefined,
       clock: { monotonic: () => 0 },
       engine: {
-        clients: { findMirror: () => undefined },
+        clients: { findMirror: () => undefined, table: {} },
         getTokenTrustError: () => undefined,
         propose: () => new Promise(() => undefined),
       },
