@@ -33,6 +33,7 @@ const commandLine = { ctx: 'cli/main.ts', commands: 'cli/run.ts', mcp: 'cli/mcp/
 const shared = {
   bundle: true,
   platform: 'node',
+  // VS Code and CI runners run the bundles on their own Node.js, which can be much older than the latest.
   target: 'node20',
   format: 'cjs',
   sourcemap: true,

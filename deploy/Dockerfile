@@ -1,13 +1,13 @@
 # Container image for a hub. Build it from the repository root:
 #   docker build --file deploy/Dockerfile --tag ctx-hub .
-FROM node:22-alpine AS build
+FROM node:26-alpine AS build
 WORKDIR /src
 COPY package.json package-lock.json ./
 RUN npm ci --ignore-scripts
 COPY . .
 RUN node esbuild.mjs
 
-FROM node:22-alpine
+FROM node:26-alpine
 COPY --from=build /src/dist/ctx.js /src/dist/commands.js /src/dist/hub.js /src/dist/page-index.js /src/dist/model.js /src/dist/mirror.js /src/dist/diagrams.js /src/dist/names.js /src/dist/english-words.js /src/dist/sqlite.js /src/dist/*.wasm /src/dist/ThirdPartyNotices.txt /app/
 # For mirrors. Mount a deploy key and known_hosts at /home/node/.ssh. tini reaps the helpers of a Git that has failed.
 RUN apk add --no-cache git openssh-client tini

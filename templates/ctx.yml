@@ -16,7 +16,7 @@ spec:
       default: test
     image:
       description: An image with Node.js and Git
-      default: node:24
+      default: node:26
     hub:
       description: The public address of a hub that this project is linked to. Without it, the jobs use hub tokens.
       default: ''

@@ -18,7 +18,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - id: list
         run: |
           parts=$(node scripts/tests/campaign.mjs --list)
@@ -33,7 +33,7 @@ jobs:
     timeout-minutes: 360
     # The tests need root on Debian, network namespaces and loop devices.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --privileged --init --shm-size 8g
     steps:
       - uses: actions/checkout@v6

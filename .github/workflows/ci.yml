@@ -19,7 +19,7 @@ jobs:
     timeout-minutes: 25
     # `.ci/run` needs root on Debian, and namespaces to isolate the AI agents.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --privileged --init --shm-size 8g
     steps:
       - uses: actions/checkout@v6
@@ -60,7 +60,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - run: xvfb-run -a npm run test:extension
         if: runner.os == 'Linux'
         env:
@@ -83,7 +83,7 @@ jobs:
           path: raft
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - run: npm run test:conformance
         working-directory: ctx-hub
         env:
@@ -96,7 +96,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - run: npm audit --audit-level=high
   # Require this job in the branch protection rules. GitHub counts a skipped job as passed, but this one fails instead.
   passed:

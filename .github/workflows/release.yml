@@ -17,7 +17,7 @@ jobs:
       - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
       - uses: actions/setup-node@249970729cb0ef3589644e2896645e5dc5ba9c38 # v6.5.0
         with:
-          node-version: 24
+          node-version: 26
       - run: npm run release -- "${GITHUB_REF_NAME#v}" --no-checks --out files
       # Fail unless the tagged commit already sets this version, and contains the CLI that its source builds.
       - run: git ls-files --error-unmatch dist/ctx.js && git diff --exit-code
@@ -49,7 +49,7 @@ jobs:
           name: files
       - uses: actions/setup-node@249970729cb0ef3589644e2896645e5dc5ba9c38 # v6.5.0
         with:
-          node-version: 24
+          node-version: 26
           registry-url: https://registry.npmjs.org
       - run: sha256sum --check SHA256SUMS
       # Go verifies the module and its dependencies against its public checksum database.

@@ -16,7 +16,7 @@ import { DECISION_FIELDS, succeeded } from '../../support/projects';
 import { fullScale } from '../../support/scale';
 
 /** The oldest supported Node version and, in the campaign, the newest LTS version. */
-const NODES = fullScale ? ['20.18.0', '24.24.0'] : ['20.18.0'];
+const NODES = fullScale ? ['20.18.0', '26.15.1'] : ['20.18.0'];
 const ENTRY = 'Prices are integers in cents';
 const FROM_CACHE = ['--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error'];
 
