@@ -162,6 +162,7 @@ const storedEntrySchema = () =>
     meta: z.record(z.string(), z.string()).optional(),
     supersedes: z.string().optional(),
     mark: z.unknown().optional(),
+    nonce: z.string().optional(),
     digest: z.string(),
   }) as unknown as z.ZodType<StoredEntry>;
 
