@@ -89,7 +89,7 @@ class FileEngine {
     this.watermarkTimer = new WatermarkTimer(onDue, options.scheduler);
   }
 
-  /** Writes one batch, responds to its commands, and passes the new lines on to the feed. */
+  /** Writes one batch, passes the new lines on to the listeners, and responds to its commands. */
   private async runBatch(batch: readonly QueuedCommand[]): Promise<void> {
     this.watermarkTimer.restart();
     let plan: Plan;
@@ -103,10 +103,11 @@ class FileEngine {
     }
     plan.commit();
     const { lines, redactedSequences } = plan;
-    if (redactedSequences.length > 0) await this.redact(batch, redactedSequences);
-    resolveBatch(batch, plan.results);
+    // The lines can be read now, and the listeners decide which of them are withheld, so nothing may be awaited first.
     if (lines.length > 0) this.loop.emit('lines', lines);
     if (plan.clients !== undefined) this.loop.emit('clients');
+    if (redactedSequences.length > 0) await this.redact(batch, redactedSequences);
+    resolveBatch(batch, plan.results);
   }
 
   private async plan(batch: readonly QueuedCommand[]): Promise<Plan> {

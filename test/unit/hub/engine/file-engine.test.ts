@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { nodeDisk } from '../../../../hub/data-dir/disk';
 import { openFileEngine } from '../../../../hub/engine/file-engine';
 import type { LogEngine } from '../../../../hub/engine/log-engine';
+import type { Command } from '../../../../hub/state/commands';
 import { entry, publish, record } from '../../../support/entries';
 import { removeTempDirs, tempDir } from '../../../support/processes';
 
@@ -78,5 +80,32 @@ describe('file engine', () => {
     await assert.rejects(open(folder), /line 1 at byte 0: .*\n.*\n\s+ctx hub repair --quarantine/);
     // Windows can't delete a folder that has open files.
     await opened.close();
+  });
+
+  describe('when it erases text', () => {
+    const redact = (id: string): Command => {
+      const { origin, type, client, timestamp } = entry(id);
+      const mark = { kind: 'redacted', origin, type, ids: [id] } as const;
+      return { kind: 'mark', mark: { id: `mark-${id}`, origin, client, timestamp, content: 'redacted', mark } };
+    };
+
+    it('gives the listeners every line before it can be read, because they decide what is withheld', async () => {
+      const folder = path.join(tempDir(), 'hub-data');
+      let onList = (): void => undefined;
+      const list = (name: string) => {
+        onList();
+        return nodeDisk.list(name);
+      };
+      const engine = await openFileEngine({ folder, warn: assert.fail, disk: { ...nodeDisk, list } });
+      let heardCount = 0;
+      engine.onCommit((committed) => (heardCount += committed.length));
+      const unheardCounts = new Set<number>();
+      onList = () => unheardCounts.add(engine.head().sequence - heardCount);
+
+      await engine.propose(publish(entry('e-1')));
+      await engine.propose(redact('e-1'));
+      await engine.close();
+      assert.deepEqual([...unheardCounts], [0]);
+    });
   });
 });
