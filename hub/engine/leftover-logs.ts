@@ -4,32 +4,29 @@ import path from 'node:path';
 import { getErrorMessage } from '../../core/base/errors';
 import { SerialQueue } from '../../core/base/serial-queue';
 import { nodeDisk } from '../data-dir/disk';
-import { blankInLogs, eraseInReplacedLogs, listErasedNames } from '../store/log-copies';
+import { eraseInOldLogs, listErasedNames } from '../store/log-copies';
 import { type LogLine, parseMark } from '../store/log-reader';
 import type { LogEngine } from './log-engine';
 
-async function eraseInFiles(dataDir: string, markLines: readonly LogLine[]): Promise<void> {
+type Warn = (message: string) => void;
+
+async function eraseInFiles(dataDir: string, markLines: readonly LogLine[], warn: Warn): Promise<void> {
   const erased = listErasedNames(markLines.map(parseMark));
   if (erased.length === 0) return;
   const names = (await nodeDisk.list(dataDir)).filter((name) => name.startsWith('entries.jsonl'));
-  const files = names.map((name) => path.join(dataDir, name));
-  await blankInLogs(nodeDisk, files, erased);
-  await eraseInReplacedLogs(nodeDisk, dataDir, erased);
+  const otherFiles = names.map((name) => path.join(dataDir, name));
+  await eraseInOldLogs({ disk: nodeDisk, dataDir, otherFiles, warn }, erased);
 }
 
 /**
  * Applies every erasure so far, including those that other hubs made while this one was stopped, and then each new one.
  * @returns the engine, which now confirms a mark only once the files are clean
  */
-export async function eraseInLeftoverLogs(
-  engine: LogEngine,
-  dataDir: string,
-  warn: (message: string) => void,
-): Promise<LogEngine> {
+export async function eraseInLeftoverLogs(engine: LogEngine, dataDir: string, warn: Warn): Promise<LogEngine> {
   const queue = new SerialQueue();
   const erase = (markLines: readonly LogLine[]): Promise<void> =>
     queue
-      .run(() => eraseInFiles(dataDir, markLines))
+      .run(() => eraseInFiles(dataDir, markLines, warn))
       .catch((error: unknown) =>
         warn(`An old log in ${dataDir} may still have erased text: ${getErrorMessage(error)}`),
       );

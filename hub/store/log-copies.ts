@@ -4,6 +4,7 @@
  */
 
 import path from 'node:path';
+import { getErrorMessage } from '../../core/base/errors';
 import { entryKey, type Mark } from '../../core/model/entry/entry';
 import { findStringEnd, LF, SPACE } from '../../core/model/protocol/log-line';
 import type { Disk } from '../data-dir/disk';
@@ -28,12 +29,22 @@ export function listErasedNames(marks: readonly Mark[]): ErasedLine[] {
   return erasures.flatMap(({ origin, ids, notes }) => notes ?? ids.map((id) => ({ origin, id })));
 }
 
+/** Leaves out a file such as `before-restore-1.tgz`. An operator's archive is a backup like any other. */
+async function listFolders(disk: Disk, dataDir: string, prefix: string): Promise<string[]> {
+  const folders: string[] = [];
+  for (const name of (await disk.list(dataDir)).toSorted()) {
+    const folder = path.join(dataDir, name);
+    if (name.startsWith(prefix) && (await disk.stat(folder))?.kind !== 'file') folders.push(folder);
+  }
+  return folders;
+}
+
 /** Lists the logs that restores have replaced, oldest first. An interrupted restore leaves one too. */
 export async function listReplacedLogs(disk: Disk, dataDir: string): Promise<string[]> {
   const logs: string[] = [];
-  for (const name of (await disk.list(dataDir)).toSorted()) {
-    const file = path.join(dataDir, name, 'entries.jsonl');
-    if (name.startsWith(REPLACED_FOLDER_PREFIX) && (await disk.stat(file)) !== undefined) logs.push(file);
+  for (const folder of await listFolders(disk, dataDir, REPLACED_FOLDER_PREFIX)) {
+    const file = path.join(folder, 'entries.jsonl');
+    if ((await disk.stat(file)) !== undefined) logs.push(file);
   }
   return logs;
 }
@@ -53,29 +64,37 @@ function* splitTexts(bytes: Buffer) {
   }
 }
 
-/** Blanks the erased lines in files of log lines. */
-export async function blankInLogs(disk: Disk, files: readonly string[], erased: readonly ErasedLine[]): Promise<void> {
-  if (files.length === 0 || erased.length === 0) return;
+/**
+ * Blanks the erased lines in a file of log lines. If the file still has an erased version's text, it is older than the
+ * erasure, and so are the edits of that version in it. They may have the text too, and the hub's log may lack them.
+ */
+async function blankInLog(disk: Disk, file: string, erased: readonly ErasedLine[]): Promise<void> {
+  if ((await disk.stat(file)) === undefined) return;
   const keys = new Set(erased.map(entryKey));
   const ids = new Set(erased.map(({ id }) => id));
   const hashes = new Set(erased.flatMap(({ content_sha256 }) => content_sha256 ?? []));
+  const blankedKeys = new Set<string>();
   const isErased = (head: string, tail: string): boolean => {
     const [, id = ''] = /^\{"id":"([^"]*)"/.exec(head) ?? [];
     const [, origin] = /"origin":"([^"]*)"/.exec(tail) ?? [];
     const [, hash = ''] = /"content_sha256":"([^"]*)"/.exec(tail) ?? [];
-    return hashes.has(hash) || (origin === undefined ? ids.has(id) : keys.has(entryKey({ origin, id })));
+    if (origin === undefined) return hashes.has(hash) || ids.has(id);
+
+    const [, supersedes = ''] = /"supersedes":"([^"]*)"/.exec(tail) ?? [];
+    const key = entryKey({ origin, id });
+    if (keys.has(key) || blankedKeys.has(entryKey({ origin, id: supersedes }))) blankedKeys.add(key);
+    return hashes.has(hash) || blankedKeys.has(key);
   };
 
-  for (const file of files) {
-    const ranges: { offset: number; length: number }[] = [];
-    for await (const { bytes, offset } of readFileChunks(disk, file)) {
-      for (const { start, end, head, tail } of splitTexts(bytes)) {
-        const hasErasedText = isErased(head, tail) && bytes.subarray(start, end).some((byte) => byte !== SPACE);
-        if (hasErasedText) ranges.push({ offset: offset + start, length: end - start });
-      }
+  const ranges: { offset: number; length: number }[] = [];
+  for await (const { bytes, offset } of readFileChunks(disk, file)) {
+    for (const { start, end, head, tail } of splitTexts(bytes)) {
+      const hasText = bytes.subarray(start, end).some((byte) => byte !== SPACE);
+      if (hasText && isErased(head, tail)) ranges.push({ offset: offset + start, length: end - start });
     }
-    if (ranges.length > 0) await closeAfter(await disk.open(file, 'update'), (log) => blankTexts(log, ranges));
   }
+  // Blank the edits first, so that the next start still finds them after a kill.
+  if (ranges.length > 0) await closeAfter(await disk.open(file, 'update'), (log) => blankTexts(log, ranges.reverse()));
 }
 
 /** A replaced node's Raft log has checksums, and no hub can use it again, so it is deleted instead of blanked. */
@@ -86,12 +105,27 @@ async function removeRaftTexts(disk: Disk, raftFolder: string): Promise<void> {
   for (const name of await disk.list(logFolder)) await removeIfExists(disk, path.join(logFolder, name));
 }
 
-export async function eraseInReplacedLogs(disk: Disk, dataDir: string, erased: readonly ErasedLine[]): Promise<void> {
+export interface OldLogs {
+  readonly disk: Disk;
+  readonly dataDir: string;
+  /** Further files of log lines. */
+  readonly otherFiles?: readonly string[];
+  readonly warn: (message: string) => void;
+}
+
+/** The hub doesn't need its old logs, so one that can't be changed stops neither an erasure nor a start. */
+export async function eraseInOldLogs(oldLogs: OldLogs, erased: readonly ErasedLine[]): Promise<void> {
   if (erased.length === 0) return;
-  const logs = await listReplacedLogs(disk, dataDir);
-  await blankInLogs(disk, logs, erased);
-  for (const log of logs) await removeRaftTexts(disk, path.join(path.dirname(log), 'raft'));
-  for (const name of await disk.list(dataDir)) {
-    if (name.startsWith(RECOVERED_FOLDER_PREFIX)) await removeRaftTexts(disk, path.join(dataDir, name, 'raft'));
+  const { disk, dataDir, otherFiles = [], warn } = oldLogs;
+  const warnAbout = (place: string) => (error: unknown) =>
+    warn(`${place} may still have erased text. Delete it, or fix this and restart the hub: ${getErrorMessage(error)}`);
+
+  const replacedFolders = await listFolders(disk, dataDir, REPLACED_FOLDER_PREFIX);
+  const recoveredFolders = await listFolders(disk, dataDir, RECOVERED_FOLDER_PREFIX);
+  for (const file of [...replacedFolders.map((folder) => path.join(folder, 'entries.jsonl')), ...otherFiles])
+    await blankInLog(disk, file, erased).catch(warnAbout(file));
+  for (const folder of [...replacedFolders, ...recoveredFolders]) {
+    const raftFolder = path.join(folder, 'raft');
+    await removeRaftTexts(disk, raftFolder).catch(warnAbout(raftFolder));
   }
 }

@@ -13,7 +13,7 @@ import { HubState } from '../state/hub-state';
 import { type Checkpoint, type IndexTables, writeCheckpoint } from './checkpoint';
 import { emptyLogEnd, type LogEnd, toWatermark } from './integrity/hash-chain';
 import { readPendingRedaction } from './integrity/interrupted-writes';
-import { eraseInReplacedLogs, listErasedNames } from './log-copies';
+import { type ErasedLine, eraseInOldLogs, listErasedNames } from './log-copies';
 import type { LogFile } from './log-file';
 import { LogRanges } from './log-ranges';
 import { concatLines, type LogLine, parseMark } from './log-reader';
@@ -207,7 +207,7 @@ export class Store extends LogRanges {
       await blankCopies(this.deps.disk, this.files, allLocations, ({ offset, length }) =>
         this.log.read(offset, offset + length),
       );
-      await eraseInReplacedLogs(this.deps.disk, this.files.folder, allLocations);
+      await this.eraseInOldLogs(allLocations);
     } catch (error) {
       throw this.toRedactionError(error);
     }
@@ -220,10 +220,14 @@ export class Store extends LogRanges {
   /** Erases content that is marked as redacted, but is still in the log or a replaced one, as after a kill. */
   async redactMarked(): Promise<void> {
     const marks = (await this.marks()).map(parseMark);
-    await eraseInReplacedLogs(this.deps.disk, this.files.folder, listErasedNames(marks));
+    await this.eraseInOldLogs(listErasedNames(marks));
     const contentLocations = await this.locateContent(getRedactedSequences(marks));
     const unblankedSequences = contentLocations.filter(({ isBlank }) => !isBlank).map(({ sequence }) => sequence);
     if (unblankedSequences.length > 0) await this.redact(unblankedSequences);
+  }
+
+  private eraseInOldLogs(erased: readonly ErasedLine[]): Promise<void> {
+    return eraseInOldLogs({ disk: this.deps.disk, dataDir: this.files.folder, warn: this.warn }, erased);
   }
 
   /** Whether a redaction is unfinished: the log is blanked, but the engine may still have copies. */

@@ -130,18 +130,18 @@ const MUTANTS = [
     name: 'an erasure misses a replaced log',
     tests: REPLACED,
     grep: 'erased later, with a single hub',
-    edits: [['Store.redact', 'this.files.folder, allLocations', 'this.files.folder, []']],
+    edits: [['Store.redact', 'this.eraseInOldLogs(allLocations)', 'this.eraseInOldLogs([])']],
   },
   {
     name: 'an erasure misses the Raft log that "ctx hub recover" has saved',
     tests: ['test/integration/cluster/recovered-copy.test.ts'],
-    edits: [['eraseInReplacedLogs', 'name.startsWith(RECOVERED_FOLDER_PREFIX)', 'false']],
+    edits: [['eraseInOldLogs', '[...replacedFolders, ...recoveredFolders]', 'replacedFolders']],
   },
   {
     name: "an erasure misses a replaced node's Raft log",
     tests: REPLACED,
     grep: 'erased later, with Raft',
-    edits: [['eraseInReplacedLogs', 'const log of logs', 'const log of []']],
+    edits: [['eraseInOldLogs', '[...replacedFolders, ...recoveredFolders]', 'recoveredFolders']],
   },
   {
     name: 'a start leaves erased text in a replaced log',
@@ -153,7 +153,7 @@ const MUTANTS = [
     name: 'an erasure on PostgreSQL misses the moved log',
     tests: REPLACED,
     grep: 'erased in the database',
-    edits: [['eraseInFiles', 'nodeDisk, files, erased', 'nodeDisk, [], erased']],
+    edits: [['eraseInFiles', 'dataDir, otherFiles, warn', 'dataDir, warn']],
   },
 ];
 

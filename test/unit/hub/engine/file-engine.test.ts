@@ -89,6 +89,13 @@ describe('file engine', () => {
       return { kind: 'mark', mark: { id: `mark-${id}`, origin, client, timestamp, content: 'redacted', mark } };
     };
 
+    function saveOldLog(folder: string, name: string, text: string): string {
+      const file = path.join(folder, name, 'entries.jsonl');
+      fs.mkdirSync(path.dirname(file));
+      fs.writeFileSync(file, text);
+      return file;
+    }
+
     it('gives the listeners every line before it can be read, because they decide what is withheld', async () => {
       const folder = path.join(tempDir(), 'hub-data');
       let onList = (): void => undefined;
@@ -106,6 +113,50 @@ describe('file engine', () => {
       await engine.propose(redact('e-1'));
       await engine.close();
       assert.deepEqual([...unheardCounts], [0]);
+    });
+
+    it('skips an archive of an old log, and warns of an old log that it cannot change', async () => {
+      const folder = path.join(tempDir(), 'hub-data');
+      const messages: string[] = [];
+      const options = { folder, warn: (message: string) => messages.push(message) };
+      const engine = await openFileEngine(options);
+      await engine.propose(publish(entry('e-1', { content: 'walrus' })));
+      for (const name of ['before-restore-1.tgz', 'before-recover-1.tgz'])
+        fs.writeFileSync(path.join(folder, name), '');
+      fs.mkdirSync(path.join(folder, 'before-restore-2', 'entries.jsonl'), { recursive: true });
+      const oldLog = saveOldLog(folder, 'before-restore-3', `${lines(folder).join('\n')}\n`);
+
+      await engine.propose(redact('e-1'));
+      assert.doesNotMatch(lines(folder).join() + fs.readFileSync(oldLog, 'utf8'), /walrus/);
+      await engine.close();
+      await (await openFileEngine(options)).close();
+      assert.equal(messages.length, 2);
+      for (const message of messages) assert.match(message, /before-restore-2.* may still have erased text/);
+    });
+
+    it('erases the edits that only an old log has, but not a correction that followed the erasure', async () => {
+      const replacedFolder = path.join(tempDir(), 'hub-data');
+      const replaced = await open(replacedFolder);
+      await replaced.propose(publish(entry('a-1'), entry('b-1')));
+      await replaced.propose(redact('b-1'));
+      await replaced.propose(
+        publish(
+          entry('a-2', { supersedes: 'a-1', content: 'walrus' }),
+          entry('a-3', { supersedes: 'a-2', content: 'walrus again' }),
+          entry('a-2', { supersedes: 'a-1', content: 'Of another project', origin: 'beta' }),
+          entry('b-2', { supersedes: 'b-1', content: 'A correction' }),
+        ),
+      );
+      await replaced.close();
+
+      const folder = path.join(tempDir(), 'hub-data');
+      const engine = await open(folder);
+      const oldLog = saveOldLog(folder, 'before-restore-1', `${lines(replacedFolder).join('\n')}\n`);
+      await engine.propose(publish(entry('a-1'), entry('b-1')));
+      for (const id of ['a-1', 'b-1']) await engine.propose(redact(id));
+      await engine.close();
+      assert.doesNotMatch(fs.readFileSync(oldLog, 'utf8'), /walrus/);
+      assert.match(fs.readFileSync(oldLog, 'utf8'), /Of another project[^]*A correction/);
     });
   });
 });
