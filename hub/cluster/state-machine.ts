@@ -131,6 +131,8 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
 
   constructor(private readonly deps: StateMachineDeps) {
     super();
+    // More than ten parts of a hub listen, which Node.js would report as a leak.
+    this.setMaxListeners(0);
     this.clusterState = deps.cluster;
     this.durableIndex = deps.cluster.index;
     this.redactionCount = deps.isRedacting === true ? 1 : 0;

@@ -91,6 +91,8 @@ export class EngineLoop extends EventEmitter<{ lines: [lines: readonly LogLine[]
 
   constructor(private readonly deps: EngineLoopDeps) {
     super();
+    // More than ten parts of a hub listen, which Node.js would report as a leak.
+    this.setMaxListeners(0);
   }
 
   get isClosing(): boolean {

@@ -82,6 +82,17 @@ describe('file engine', () => {
     await opened.close();
   });
 
+  it("takes all of a hub's listeners without Node.js warning of a leak", async () => {
+    const engine = await open(path.join(tempDir(), 'hub-data'));
+    const names: string[] = [];
+    const onWarning = ({ name }: Error) => names.push(name);
+    process.on('warning', onWarning);
+    for (let count = 0; count < 20; count++) engine.onClients(() => undefined);
+    await engine.close();
+    process.off('warning', onWarning);
+    assert.deepEqual(names, []);
+  });
+
   describe('when it erases text', () => {
     const redact = (id: string): Command => {
       const { origin, type, client, timestamp } = entry(id);
@@ -103,7 +114,11 @@ describe('file engine', () => {
         onList();
         return nodeDisk.list(name);
       };
-      const engine = await openFileEngine({ folder, warn: assert.fail, disk: { ...nodeDisk, list } });
+      const engine = await openFileEngine({
+        folder,
+        warn: (message) => assert.fail(message),
+        disk: { ...nodeDisk, list },
+      });
       let heardCount = 0;
       engine.onCommit((committed) => (heardCount += committed.length));
       const unheardCounts = new Set<number>();
