@@ -15,9 +15,8 @@ import { entryKey, type StampedEntry, getTitle } from '../../core/model/entry/en
 import { escapeLine, escapeInvisible } from '../../core/model/entry/untrusted-text';
 import { stampedFields } from '../../core/model/protocol/requests';
 import { readRejectedLines, rejectedPath } from '../cluster/discarded-entries';
-import { HiddenEntries } from '../engine/hidden-entries';
 import { type ImportOutcome, importOutcomeSchema, importEntries } from '../engine/import-entries';
-import { LogSummary } from '../engine/log-summary';
+import { openMarkedLog } from '../engine/marked-log';
 import {
   type BadImportLine,
   type ImportLine,
@@ -45,8 +44,8 @@ const createImporter =
 
 const MAX_BATCH_CHARS = 512 * 1024;
 /**
- * The maximum number of lines without a version to report individually. Without a limit, importing a file that isn't a log would
- * print an error for every line.
+ * The maximum number of lines without a version to report individually. Without a limit, importing a file that isn't a
+ * log would print an error for every line.
  */
 const MAX_REPORTED_LINES = 20;
 
@@ -150,8 +149,8 @@ async function withImporter(
   if ((await findLocalHub(dataDir)).kind === 'running') return work(createImporter(dataDir));
   const clusterAdvice = 'Start the node and import again, because all nodes must agree on the log.';
   return withStoppedHub(clusterAdvice, async (engine) => {
-    const hub = { engine, hiddenEntries: await HiddenEntries.follow(engine), summary: new LogSummary(engine) };
-    await work((entries) => importEntries(hub, entries));
+    const log = await openMarkedLog(engine);
+    await work((entries) => importEntries(log, entries));
   });
 }
 

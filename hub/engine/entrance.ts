@@ -7,10 +7,11 @@
 import { HubError } from '../../core/base/errors';
 import { checkPublishedEntry, type PublishedEntry } from '../../core/model/entry/entry';
 import type { AcceptedEntry, AdmittedEntry, EntryResult, PublishCommand } from '../state/commands';
-import { ErasureCheck, type MarkedLog } from './erasure-check';
+import { ErasureCheck } from './erasure-check';
 import { hideLaterVersions } from './later-versions';
 import { executeCommand, type LogEngine } from './log-engine';
 import { findLostVersions, hideLostVersions } from './lost-versions';
+import type { MarkedLog } from './marked-log';
 
 export interface Sender<T> {
   /**

@@ -13,15 +13,7 @@ import { SHARE_AGAIN_ADVICE } from '../state/erasures';
 import { compareWithStored, type IndexedEntry } from '../state/hub-state';
 import { toIndexedEntry } from '../store/log-ranges';
 import { type LogLine, parseLineTail, StoredLine } from '../store/log-reader';
-import type { HiddenEntries } from './hidden-entries';
-import type { LogEngine } from './log-engine';
-import type { LogSummary } from './log-summary';
-
-export interface MarkedLog {
-  readonly engine: LogEngine;
-  readonly hiddenEntries: HiddenEntries;
-  readonly summary: LogSummary;
-}
+import type { MarkedLog } from './marked-log';
 
 interface BatchFacts {
   /** The versions that have passed the gate, which compares texts more strictly. */

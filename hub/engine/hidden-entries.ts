@@ -11,9 +11,9 @@ import { HOUR_MS } from '../../core/base/units';
 import { isNoteKind, entryKey, isEntryType, type StampedEntry } from '../../core/model/entry/entry';
 import type { VersionName } from '../../core/model/lifecycle/lifecycle';
 import { createEarlyEditError, SHARE_AGAIN_ADVICE } from '../state/erasures';
-import { toPublicMark } from '../store/hide-details';
+import { REAPPLIED_REASON, toPublicMark } from '../store/hide-details';
 import { type LogLine, parseLineTail, parseMark, parseStoredEntry } from '../store/log-reader';
-import { type MarkRecord, REAPPLIED_REASON, summarizeMark } from '../store/mark-record';
+import { type MarkRecord, summarizeMark } from '../store/mark-record';
 import { applyHideMark, type Hide, toLaterHide } from './hides';
 import type { LogEngine } from './log-engine';
 

@@ -3,23 +3,15 @@
 import { groupBy } from '../../core/base/group-by';
 import { entryKey, type EntryName, isEntryType } from '../../core/model/entry/entry';
 import { parseLineTail } from '../store/log-reader';
-import type { HiddenEntries } from './hidden-entries';
 import type { Hide, HideTarget } from './hides';
-import type { LogEngine } from './log-engine';
-import type { LogSummary } from './log-summary';
-
-export interface HideContext {
-  readonly engine: LogEngine;
-  readonly summary: LogSummary;
-  readonly hiddenEntries: HiddenEntries;
-}
+import type { MarkedLog } from './marked-log';
 
 /** A version's present state. If it was never hidden, `at` is when it arrived. */
 export interface VersionState extends HideTarget {
   readonly isErased: boolean;
 }
 
-async function readState({ engine, hiddenEntries }: HideContext, origin: string, id: string) {
+async function readState({ engine, hiddenEntries }: MarkedLog, origin: string, id: string) {
   const hide = hiddenEntries.hides.get(entryKey({ origin, id }));
   const line = await engine.find({ origin, id });
   if (line === undefined) return hide && { ...hide, isAwaited: true, isErased: false };
@@ -46,7 +38,7 @@ function linkMarkedVersions(hides: Iterable<Hide>): ReadonlyMap<string, readonly
 
 /** Returns all versions of each entry that one of these versions belongs to. */
 export async function readEntries(
-  context: HideContext,
+  context: MarkedLog,
   versions: readonly Pick<EntryName, 'origin' | 'id'>[],
 ): Promise<readonly (readonly VersionState[])[]> {
   const neighbors = linkMarkedVersions(context.hiddenEntries.hides.values());

@@ -7,7 +7,7 @@ import { encodeJsonString } from '../../core/model/protocol/log-line';
 import { stampedFields } from '../../core/model/protocol/requests';
 import type { AcceptedEntry } from '../state/commands';
 import { admitVersions, storeVersions } from './entrance';
-import type { MarkedLog } from './erasure-check';
+import type { MarkedLog } from './marked-log';
 
 /** The parameters of the `import` control action: entries that already have a project and a client. */
 export const importSchema = z.object({ entries: z.array(z.strictObject(stampedFields)).max(MAX_BATCH_ENTRIES) });

@@ -14,11 +14,9 @@ import { nodeDisk } from '../data-dir/disk';
 import type { StampedMark } from '../state/commands';
 import { readFileChunks } from '../store/integrity/read-chunks';
 import { parseStoredEntry } from '../store/log-reader';
-import type { MarkedLog } from './erasure-check';
-import { HiddenEntries } from './hidden-entries';
 import { importEntries } from './import-entries';
 import type { LogEngine } from './log-engine';
-import { LogSummary } from './log-summary';
+import { type MarkedLog, openMarkedLog } from './marked-log';
 import { getLastReceivedAt } from './replay-marks';
 
 const lineSchema = z.object({ content: z.string(), content_sha256: z.string(), received_at: z.string() });
@@ -76,7 +74,7 @@ async function storeMissingVersions(log: MarkedLog, { versions }: LaterLines, ke
  * @returns the number of notes that were stored
  */
 export async function storeLaterNotes(engine: LogEngine, later: LaterLines): Promise<number> {
-  const log = { engine, hiddenEntries: await HiddenEntries.follow(engine), summary: new LogSummary(engine) };
+  const log = await openMarkedLog(engine);
   let count = 0;
   for (const note of later.notes.values()) {
     if ((await engine.find(note)) !== undefined) continue;

@@ -6,8 +6,8 @@
 import { randomUUID } from 'node:crypto';
 import { type EntryName, isEntryType } from '../../core/model/entry/entry';
 import type { MarkReport } from '../../core/model/protocol/responses';
+import { REAPPLIED_REASON } from '../store/hide-details';
 import { parseStoredEntry } from '../store/log-reader';
-import { REAPPLIED_REASON } from '../store/mark-record';
 import { eraseNotesOf } from './erase-notes';
 import { executeCommand, type LogEngine } from './log-engine';
 import type { LogSummary } from './log-summary';

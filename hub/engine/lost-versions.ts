@@ -6,9 +6,9 @@
 import { entryKey, getPersonName } from '../../core/model/entry/entry';
 import type { AcceptedEntry } from '../state/commands';
 import { parseLineTail } from '../store/log-reader';
-import type { MarkedLog } from './erasure-check';
 import { appendHideMarks, type Hide, type HideTarget } from './hides';
 import { AUTOMATIC_HIDE } from './later-versions';
+import type { MarkedLog } from './marked-log';
 
 export interface LostVersions {
   /** The versions that an erasure would have erased. */

@@ -31,17 +31,17 @@ import type { MarkedEntry, MarkReport } from '../../core/model/protocol/response
 import { getPersonName } from '../../core/model/protocol/roles';
 import { isRuleName } from '../../core/rules/formats/model';
 import { createUnknownEntryError } from '../state/hub-state';
-import type { HideDetails } from '../store/hide-details';
+import { type HideDetails, REAPPLIED_REASON } from '../store/hide-details';
 import type { WithheldEntries } from '../store/import';
 import { type LogLine, readPages, StoredLine, parseLineTail, parseStoredEntry } from '../store/log-reader';
-import { REAPPLIED_REASON } from '../store/mark-record';
 import { eraseNote, eraseNotesOf, eraseWithEntry, listNotesWithText, type NoteEraser } from './erase-notes';
 import type { HiddenEntries } from './hidden-entries';
 import { appendNoteMarks } from './hide-notes';
-import { addLaterVersions, type HideContext, listOutgrown, readEntries } from './hide-versions';
+import { addLaterVersions, listOutgrown, readEntries } from './hide-versions';
 import { appendHideMarks, toLaterTime } from './hides';
 import { executeCommand, type LogEngine } from './log-engine';
 import { LogSummary, type NoteLine } from './log-summary';
+import type { MarkedLog } from './marked-log';
 import { rememberLines } from './remember-lines';
 import { checkTakesNotes, eraseLateNote } from './write-notes';
 
@@ -118,7 +118,7 @@ async function scanEntries(
   return entries;
 }
 
-interface MarkContext extends HideContext {
+interface MarkContext extends MarkedLog {
   readonly author: MarkAuthor;
 }
 

@@ -1,10 +1,11 @@
-/** After a restore, repeats the hides that the log lacks, also for the versions that it has lost. */
+/** In a recovery, repeats the hides that the log lacks, also for the versions that it has lost. */
 
 import { entryKey, type EntryName, isEntryType } from '../../core/model/entry/entry';
 import { parseStoredEntry } from '../store/log-reader';
 import type { MarkRecord } from '../store/mark-record';
 import { appendNoteMarks } from './hide-notes';
 import { appendHideMarks, type Hide, type HideTarget } from './hides';
+import { AUTOMATIC_HIDE } from './later-versions';
 import type { LogEngine } from './log-engine';
 
 async function toTarget(engine: LogEngine, hide: Hide): Promise<HideTarget> {
@@ -41,15 +42,14 @@ export async function replayHides(
     if (target.isAwaited) targets.push(target);
   }
 
-  const stamp = { client: 'operator' };
-  await appendHideMarks(engine, targets, stamp);
+  await appendHideMarks(engine, targets, AUTOMATIC_HIDE);
 
   // Meanwhile, another hub on the same database may have accepted one of the lost versions.
   const hidden = targets.filter(({ isHidden }) => isHidden);
   const checkedAgain: HideTarget[] = [];
   for (const target of hidden) if (target.isAwaited) checkedAgain.push(await toTarget(engine, target));
   const arrived = checkedAgain.filter(({ isAwaited }) => !isAwaited);
-  await appendHideMarks(engine, arrived, stamp);
+  await appendHideMarks(engine, arrived, AUTOMATIC_HIDE);
   return hidden.length;
 }
 
@@ -74,5 +74,5 @@ export async function replayNoteHides(
 ): Promise<void> {
   const logged = foldNoteHides(loggedMarks);
   const notes = [...foldNoteHides(knownMarks).values()].filter(({ id }) => !logged.has(id));
-  await appendNoteMarks(engine, notes, 'hidden', { client: 'operator', details: {} });
+  await appendNoteMarks(engine, notes, 'hidden', { ...AUTOMATIC_HIDE, details: {} });
 }

@@ -1,7 +1,7 @@
 /**
- * After a restore, redacts or hides again whatever was redacted or hidden after the backup was made, and erases notes
- * again. Otherwise, the restore would bring that text back. A "mark" is a line in the hub's log that does such a thing.
- * The backup lacks the later marks, so they are taken from the audit log, and from the logs that the restore replaced.
+ * In a recovery, redacts or hides again whatever the log has lost the marks for, as after a restore, and erases notes
+ * again. Otherwise, that text would come back. A "mark" is a line in the hub's log that does such a thing.
+ * The lost marks are taken from the audit log, and from the logs that a restore has replaced.
  */
 
 import * as z from 'zod';
@@ -10,10 +10,10 @@ import { ENTRY_TYPES, entryKey, isEntryType } from '../../core/model/entry/entry
 import { markRequestFields } from '../../core/model/protocol/requests';
 import type { AuditLine } from '../../core/model/protocol/responses';
 import { MARK_STATE } from '../monitoring/audit-log';
-import { hideDetailsSchema } from '../store/hide-details';
+import { hideDetailsSchema, REAPPLIED_REASON } from '../store/hide-details';
 import type { WithheldEntries } from '../store/import';
 import { parseLineTail, parseStoredEntry } from '../store/log-reader';
-import { type MarkRecord, REAPPLIED_REASON, toMarkRecord } from '../store/mark-record';
+import { type MarkRecord, toMarkRecord } from '../store/mark-record';
 import { type AuditHistory, getTextField } from '../store/replay/audit-history';
 import type { RedoItem } from '../store/replay/redo';
 import { eraseWithEntry } from './erase-notes';

@@ -54,7 +54,7 @@ export interface ProjectLog {
   readonly lines: Uint8Array;
   /** The IDs of the versions that are retracted, redacted or hidden. */
   readonly withheldIds: readonly string[];
-  /** The IDs of the hidden versions that a restore has lost. See `hub/engine/lost-entries.ts`. */
+  /** The IDs of the hidden versions that a restore has lost. See `hub/engine/replay-hides.ts`. */
   readonly awaitedIds?: readonly string[];
   readonly erasedLines: readonly HashGroup[];
   readonly salt: string;

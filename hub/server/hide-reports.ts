@@ -5,8 +5,9 @@ import { isAdoptionEntry } from '../../core/model/entry/adoption-id';
 import { entryKey, getTitle } from '../../core/model/entry/entry';
 import { canRead } from '../../core/model/protocol/read-access';
 import type { HiddenUpdate, HideNotice } from '../../core/model/protocol/responses';
-import { type HideContext, readEntries, type VersionState } from '../engine/hide-versions';
+import { readEntries, type VersionState } from '../engine/hide-versions';
 import type { Hide } from '../engine/hides';
+import type { MarkedLog } from '../engine/marked-log';
 import { parseStoredEntry } from '../store/log-reader';
 import type { Identity } from './authenticator';
 import { isOwnClient } from './entry-marker';
@@ -34,7 +35,7 @@ function findFirstKey(hides: ReadonlyMap<string, Hide>, hide: Hide, known: Map<s
 
 /** Describes the caller's first version among those that were hidden since readers last got the entry. */
 async function findNotice(
-  { engine, hiddenEntries }: HideContext,
+  { engine, hiddenEntries }: MarkedLog,
   caller: Identity,
   entry: readonly VersionState[],
 ): Promise<HideNotice | undefined> {
@@ -56,7 +57,7 @@ async function findNotice(
 }
 
 /** Lists the hidden entries of the caller's project that the caller has written a version of, newest first. */
-export async function listHideNotices(context: HideContext, caller: Identity): Promise<HideNotice[]> {
+export async function listHideNotices(context: MarkedLog, caller: Identity): Promise<HideNotice[]> {
   if (caller.kind !== 'client') return [];
   const hides = [...context.hiddenEntries.hides.values()];
   const inProject = hides.filter(({ origin, isHidden }) => isHidden && origin === caller.project);

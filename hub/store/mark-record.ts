@@ -7,8 +7,6 @@ import { entryKey, type EntryType, type Mark, type StoredEntry } from '../../cor
 import { type HideDetails, readHideDetails, REAPPLIED_REASON } from './hide-details';
 import { type LogLine, parseMark, parseStoredEntry } from './log-reader';
 
-export { REAPPLIED_REASON };
-
 export interface MarkRecord
   extends Pick<Mark, 'origin' | 'ids' | 'parents'>, Pick<LogLine, 'id' | 'sequence'>, HideDetails {
   /** For `erased_note`, `ids` has the key of each note's line, which may be of any project. For `hidden_note` and

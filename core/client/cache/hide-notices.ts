@@ -10,7 +10,7 @@ import type { HubSession } from '../transport/hub-session';
 /** `announced` means that a terminal has printed it. It stays under "For you" until it is `read`. */
 export type NoticeState = 'announced' | 'read';
 
-/** Processes only append these, so that none overwrites what another has recorded. */
+/** A state is appended, so that no process overwrites what another has recorded. Only a new list replaces the file. */
 type NoticeLine =
   | { readonly revision: string; readonly notices: readonly HideNotice[] }
   | { readonly state: NoticeState; readonly keys: readonly string[] };

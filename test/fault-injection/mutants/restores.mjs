@@ -159,7 +159,7 @@ const MUTANTS = [
     name: 'hides: a lost version that another hub has just accepted stays readable',
     tests: REPLAY,
     grep: 'hidden if another hub accepts it',
-    edits: [['replayHides', 'await appendHideMarks(engine, arrived, stamp);', '']],
+    edits: [['replayHides', 'await appendHideMarks(engine, arrived, AUTOMATIC_HIDE);', '']],
   },
   {
     name: 'a hidden entry is pushed when it arrives',
