@@ -20,8 +20,8 @@ describe('the reported reach of a change (needs Git)', () => {
     assert.match(await output(ada, 'share', '--id', id), /is hidden.*ctx hub unhide/);
     await output(ada, 'sync');
     assert.match(await output(ada, 'share', '--id', id), /is hidden/);
-    const { entries } = visibleResult as { entries: object[] };
-    const hiddenResult = { ...visibleResult, entries: entries.map((entry) => ({ ...entry, withheld: 'hidden' })) };
+    const { entries, ...otherFields } = visibleResult as { entries: object[] };
+    const hiddenResult = { ...otherFields, entries: entries.map((entry) => ({ ...entry, withheld: 'hidden' })) };
     assert.deepEqual(await json(ada, 'share', '--id', id), hiddenResult);
 
     await mark('unhide');
