@@ -1,13 +1,23 @@
 /** `ctx accept`: makes a proposal, a draft or an earlier decision current. */
 
 import type { Command } from 'commander';
+import { HubError } from '../../core/base/errors';
+import type { ProgramIo } from '../../core/base/program-io';
+import { pluralize } from '../../core/base/units';
+import { findUnreadReplies } from '../../core/client/catalog/unread-replies';
+import { markAnswersRead } from '../../core/client/catalog/user-feed';
 import type { StepResult } from '../../core/client/operations/change';
+import type { Checkout } from '../../core/client/operations/checkout';
+import { createPrompter, type InputFlags } from '../../core/machine/terminal/prompts';
+import { keepNewestNotes } from '../../core/model/entry/notes';
 import { getAcceptanceLabel } from '../../core/model/entry/stage-notes';
 import { chooseWording } from '../../core/model/entry/wording';
 import { capitalize } from '../../core/model/fields/labels';
 import { IDENTIFIER_HELP } from '../common/entry-options';
-import { addCommand, type JsonFlag, printResult, sanitizeTitle } from '../common/output';
+import { addCommand, printResult, sanitizeTitle } from '../common/output';
+import { getTerminalStyle } from '../common/terminal-style';
 import type { CommandContext } from './command-context';
+import { quoteReply } from './feed-text';
 import { openCurrentCheckout, requireOwnId } from './own-item';
 import { describeOutcome, reportHeld, reportShares, shareOutcomeToJson } from './share-report';
 
@@ -17,12 +27,34 @@ const toJson = ({ id, title, outcome }: StepResult): object => ({
   ...(outcome && { share: shareOutcomeToJson(outcome) }),
 });
 
-async function runAccept(reference: string, flags: JsonFlag, context: CommandContext): Promise<void> {
+/**
+ * Prints the entry's unread replies, because one may be an objection. A script isn't stopped by them.
+ * @throws HubError `usage` if the user then declines
+ */
+async function showUnreadReplies({ catalog }: Checkout, id: string, flags: InputFlags, io: ProgramIo): Promise<void> {
+  const { entry, replies } = (await findUnreadReplies(catalog, id)) ?? {};
+  if (entry === undefined || replies === undefined) return;
+
+  const { notes, omitted } = keepNewestNotes(replies);
+  const lines = [`${pluralize(replies.length, 'unread reply', 'unread replies')} to ${sanitizeTitle(entry.title)}:`];
+  if (omitted > 0)
+    lines.push(`    ${pluralize(omitted, 'earlier reply', 'earlier replies')}: ctx show ${entry.number} --all-notes`);
+  for (const reply of notes) lines.push(...quoteReply(reply, entry, getTerminalStyle(io)));
+  io.stderr(`${lines.join('\n')}\n`);
+
+  const prompter = createPrompter(flags, io);
+  if (prompter === undefined) return;
+  await markAnswersRead(catalog.reader, io.env, notes);
+  if (!(await prompter.confirm('Accept it anyway?'))) throw new HubError('usage', 'Nothing was accepted.');
+}
+
+async function runAccept(reference: string, flags: InputFlags, context: CommandContext): Promise<void> {
   const { io } = context;
   const checkout = await openCurrentCheckout(context);
   await checkout.receive();
   const plan = await checkout.plan({ kind: 'accept', id: await requireOwnId(checkout, reference, 'accept', io) });
   const { id, title, was, note } = plan;
+  if (plan.steps.length > 0) await showUnreadReplies(checkout, id, flags, io);
   const result = await checkout.apply(plan);
 
   const acceptanceStep = result.steps.find((step) => step.id === id);
@@ -53,6 +85,9 @@ Makes one of this project's entries current, and says what else that changes:
 On a branch, accepting a proposal or restoring an entry is itself a draft. In a
 mirrored project, it always is, and only a merge makes a draft current.
 
+If the entry has replies that you haven't read, prints them first. In a
+terminal, it then asks whether to go on.
+
 Example:
   $ ctx accept 12`;
 
@@ -60,5 +95,6 @@ export function addTo(program: Command, context: CommandContext): void {
   addCommand(program, 'accept', 'Make a proposal, draft or earlier decision current', HELP)
     .argument('<id>', IDENTIFIER_HELP)
     .option('--json', 'Print the result as JSON')
-    .action((id: string, flags: JsonFlag) => runAccept(id, flags, context));
+    .option('--no-input', 'Never prompt')
+    .action((id: string, flags: InputFlags) => runAccept(id, flags, context));
 }

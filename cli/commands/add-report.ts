@@ -11,8 +11,11 @@ import type { EntryView } from '../../core/reading/view/entry-view';
 import { formatJsonOutput, sanitizeLine, sanitizeTitle } from '../common/output';
 import { reportSuperseded } from './share-report';
 
-/** Says where the entry was written. */
-export function formatAddition(type: EntryType, addition: AddedItem, cwd: string): string {
+/**
+ * Says where the entry was written.
+ * @param omitsId for a person who is about to be told the entry's number
+ */
+export function formatAddition(type: EntryType, addition: AddedItem, cwd: string, omitsId: boolean): string {
   const title = sanitizeTitle(addition.entry.title);
   const file = path.relative(cwd, addition.file);
   if (addition.record !== undefined) {
@@ -21,8 +24,8 @@ export function formatAddition(type: EntryType, addition: AddedItem, cwd: string
     return `Added ${place}: ${title}\n`;
   }
   const location = sanitizeLine(`${file}:${addition.line}`);
-  if (addition.added) return `Added ${type} to ${location}: ${title} (${addition.id})\n`;
-  return `Already in ${location}: ${title} (${addition.id})\n`;
+  const name = omitsId ? title : `${title} (${addition.id})`;
+  return addition.added ? `Added ${type} to ${location}: ${name}\n` : `Already in ${location}: ${name}\n`;
 }
 
 /** Prints the notes, and what else changed. Outside a terminal, that is only if the new entry is an ADR, or replaces one. */

@@ -11,6 +11,8 @@ import { createPrompter, type InputFlags } from '../../core/machine/terminal/pro
 import { getEntryKind } from '../../core/model/entry/entry-kind';
 import { getShareNote } from '../../core/model/entry/share-notes';
 import { formatDraftNote } from '../../core/model/entry/stage-notes';
+import { chooseWording } from '../../core/model/entry/wording';
+import { formatItemArgument } from '../common/command-names';
 import { addCommand, createNoticePrinter, formatJsonOutput, sanitizeLine, sanitizeTitle } from '../common/output';
 import { offerToRestore } from '../common/restore-offer';
 import type { CommandContext } from './command-context';
@@ -54,6 +56,7 @@ async function runDelete(reference: string, flags: DeleteFlags, context: Command
   const { item, isInGit, isShared, isQueued, canRetire, isDraft, replacementIds } = plan;
   const { id, location } = item;
   const kind = getEntryKind(item);
+  const name = formatItemArgument(item, chooseWording(io));
   const prompter = createPrompter(flags, io);
   const print = (line: string): void => (flags.json === true ? undefined : io.stdout(`${line}\n`));
 
@@ -100,19 +103,19 @@ async function runDelete(reference: string, flags: DeleteFlags, context: Command
   } else if (shouldRetire) {
     print('Its retirement is already shared, as a draft.');
   } else if (isDraft) {
-    io.stderr(`Other projects still see it as a draft. To withdraw it: ctx withdraw ${id}\n`);
+    io.stderr(`Other projects still see it as a draft. To withdraw it: ctx withdraw ${name}\n`);
   } else if (canRetire && needsMerge) {
     if (hasFile) print('Readers see it as retired once this is merged.');
     else io.stderr('To retire it, pull, delete it, and merge that.\n');
   } else if (canRetire) {
-    io.stderr(`Other projects still see it as current. To retire it: ctx delete ${id} --share\n`);
+    io.stderr(`Other projects still see it as current. To retire it: ctx delete ${name} --share\n`);
   } else if (!isQueued && plan.original === undefined) {
     const expectsRetirement = !hasFile || flags.share === true;
     if (expectsRetirement) print("Other projects don't see it as current, so there is nothing to retire.");
   }
   if (!hasFile && canRetire && !shouldRetire) context.exit.code = ERROR_CODE_INFO.bad_data.exit;
 
-  if (isShared) io.stderr(`Its text stays on the hub. If it contains a secret, erase it: ctx retract ${id}\n`);
+  if (isShared) io.stderr(`Its text stays on the hub. If it contains a secret, erase it: ctx retract ${name}\n`);
 
   // If the deleted entry replaced an older one, offer to restore that. Don't share the restored entry while readers
   // still see the deleted one as current, because they would then have both.

@@ -19,6 +19,8 @@ import { getEntryKind } from '../../core/model/entry/entry-kind';
 import { formatRetractionAdvice } from '../../core/model/entry/shared-versions';
 import { getStateLabel } from '../../core/model/entry/stage';
 import { getDeclaredStage } from '../../core/model/entry/status';
+import { chooseWording } from '../../core/model/entry/wording';
+import { formatItemArgument } from '../common/command-names';
 import { editFile, editText } from '../common/draft-file';
 import { offerToClearFlags } from '../common/flag-offer';
 import { offerToJoin } from '../common/join-offer';
@@ -222,7 +224,7 @@ async function runEdit(reference: string, flags: EditFlags, context: CommandCont
   if (shouldShare === false && (await checkout.isMirrored())) io.stderr('Readers get the edit once it is merged.\n');
   else if (shouldShare === false)
     io.stderr(
-      `${wasUnqueued ? '' : 'Other projects still have the previous version. '}To share yours: ctx share --id ${id}\n`,
+      `${wasUnqueued ? '' : 'Other projects still have the previous version. '}To share yours: ctx share --id ${formatItemArgument(savedItem, chooseWording(io))}\n`,
     );
   if (outcome !== undefined) await offerToClearFlags(checkout, [outcome], flags, io);
 

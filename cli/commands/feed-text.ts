@@ -18,7 +18,7 @@ import { getStageNotes, listCredits } from '../../core/model/entry/stage-notes';
 import { toPlainTitle, toSingleLine } from '../../core/model/entry/untrusted-text';
 import { buildEntryLink, type LinkedHub } from '../../core/model/protocol/entry-link';
 import { extractSummary } from '../../core/reading/search/excerpts';
-import { getOriginBeside, type ReceivedView } from '../../core/reading/view/entry-view';
+import { type EntryView, getOriginBeside, type ReceivedView } from '../../core/reading/view/entry-view';
 import { findRetirementReason } from '../../core/reading/view/retirement-reason';
 import { toWrittenLines } from '../common/note-lines';
 import { WEEKDAYS } from '../common/parse-since';
@@ -38,6 +38,7 @@ function listChangeLabels(item: ReceivedView, reader: FeedReader): string[] {
   const { edited, merged } = item;
   const stageLabels = listStageLabels(item, getStageNotes(item));
   if (item.news === undefined) return stageLabels;
+  if (item.news.isAcceptance === true && getStage(item) === 'current') return ['accepted', ...stageLabels];
   if (merged === true && getStage(item) !== 'obsolete') return ['merged', ...stageLabels];
   return stageLabels.length > 0 || edited === undefined || isChangedRule(item, reader) ? stageLabels : ['updated'];
 }
@@ -76,7 +77,7 @@ const MAX_QUOTED_LINES = 20;
 const QUOTE_INDENT = '      ';
 
 /** Indents a reply's lines below its writer's name, so that none can imitate another reply. */
-function quoteReply(reply: Note, entry: ReceivedView, style: TerminalStyle): string[] {
+export function quoteReply(reply: Note, entry: Pick<EntryView, 'number'>, style: TerminalStyle): string[] {
   const separator = reply.text.includes('\n') ? '\n' : ' ';
   const text = `${describeNote(reply)}:${separator}${reply.text}`;
   const [firstLine, ...laterLines] = toWrittenLines(text, style.width - QUOTE_INDENT.length);
@@ -119,12 +120,21 @@ interface FeedRow {
   readonly item: ReceivedView;
   readonly name: string;
   readonly origin: string;
+  readonly author: string;
 }
 
 const MIN_TITLE_WIDTH = 16;
+const MAX_AUTHOR_WIDTH = 12;
+
+/** Piped rows have no such column, because scripts may split them. */
+function formatAuthorColumn(item: ReceivedView, style: TerminalStyle): string {
+  if (style.width === Infinity) return '';
+  const [author = ''] = listCredits({ ...item, edited: undefined, imported: undefined });
+  return fitToWidth(author, MAX_AUTHOR_WIDTH);
+}
 
 /**
- * The name, kind and project come before the title, so that a title can't spoof them.
+ * The name, kind, project and author come before the title, so that a title can't spoof them.
  * @param names the name that `ctx show` takes for each item
  */
 function formatItems(
@@ -135,30 +145,43 @@ function formatItems(
 ): { readonly item: ReceivedView; readonly text: string }[] {
   const rows = items.map((item, index): FeedRow => {
     const name = names[index] ?? '';
-    return { item, name, origin: getOriginBeside(name, item) };
+    return { item, name, origin: getOriginBeside(name, item), author: formatAuthorColumn(item, style) };
   });
 
   const getWidth = (getText: (row: FeedRow) => string): number =>
-    rows.reduce((width, row) => Math.max(width, getText(row).length), 0);
+    rows.reduce((width, row) => Math.max(width, measureWidth(getText(row))), 0);
   const nameWidth = getWidth(({ name }) => name);
   const kindWidth = getWidth(({ item }) => item.kind);
   const originWidth = getWidth(({ origin }) => origin);
+  const authorWidth = getWidth(({ author }) => author);
 
   const formatItem = (row: FeedRow): string => {
     const { item } = row;
     const name = `  ${row.name.padEnd(nameWidth)}  `;
     const kind = `${item.kind.padEnd(kindWidth)}  `;
     const origin = originWidth === 0 ? '' : `${row.origin.padEnd(originWidth)}  `;
+    const author = authorWidth === 0 ? '' : row.author + ' '.repeat(authorWidth - measureWidth(row.author) + 2);
     // A digest has no such label, because it is for everyone.
     const mentionLabels = hasMention(item) ? ['mentions you'] : [];
     const labels = [...mentionLabels, ...listLabels(item, reader)].map((label) => `[${label}] `).join('');
 
     const replyCount = item.reply_count === undefined ? '' : ` (${describeReplyCount(item.reply_count)})`;
     const suffix = formatTitleSuffix(item, reader) + replyCount;
-    const titleWidth = Math.max(MIN_TITLE_WIDTH, style.width - measureWidth(name + kind + origin + labels + suffix));
+    const titleWidth = Math.max(
+      MIN_TITLE_WIDTH,
+      style.width - measureWidth(name + kind + origin + author + labels + suffix),
+    );
     const title = fitToWidth(toPlainTitle(item.title), titleWidth);
     const line = formatRow(
-      [[name, 'yellow'], [kind, 'dim'], [origin, 'cyan'], [labels, 'yellow'], [title], [suffix, 'dim']],
+      [
+        [name, 'yellow'],
+        [kind, 'dim'],
+        [origin, 'cyan'],
+        [author, 'dim'],
+        [labels, 'yellow'],
+        [title],
+        [suffix, 'dim'],
+      ],
       style,
     );
 

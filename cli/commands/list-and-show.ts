@@ -260,7 +260,7 @@ async function runShow(id: string, options: ShowOptions, { io }: IoContext): Pro
   };
 
   const askedEntry = getRequestedVersion(id, found);
-  const wholeEntries = await catalog.resolveTitles([...new Set([newestEntry, askedEntry])]);
+  const wholeEntries = await catalog.resolveTitles([...new Set([newestEntry, askedEntry])], io.stdoutIsTty);
   const part =
     heading === undefined ? undefined : (await import('./page-part')).selectRecordPart(wholeEntries, id, heading);
   const titledEntries = part?.entries ?? wholeEntries;

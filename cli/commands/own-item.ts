@@ -36,6 +36,12 @@ type OwnCommand =
   | 'retire'
   | `task ${string}`;
 
+/** A flag warns every reader, so it fits only if the user has tried to correct or remove the entry. */
+function suggestNote(name: string, command: OwnCommand): string {
+  const isCorrection = command === 'edit' || command === 'delete' || command === 'retire';
+  return isCorrection ? `ctx flag ${name} outdated "<reason>"` : `ctx reply ${name} "<text>"`;
+}
+
 async function createOwnerError(checkout: Checkout, entry: EntryView, command: OwnCommand): Promise<HubError> {
   const { id, kind, origin = '', number } = entry;
   // These commands were released with this exit code.
@@ -57,7 +63,7 @@ async function createOwnerError(checkout: Checkout, entry: EntryView, command: O
 
   const advice =
     ruleId === undefined
-      ? `To tell its owner: ctx flag ${name} outdated "<reason>"`
+      ? `To tell its owner: ${suggestNote(name, command)}`
       : `To stop applying it here: ctx rules off ${getRuleKey(ruleId)} "<reason>". To tell its owner: ctx flag ${name} wrong "<reason>"`;
   return new HubError(code, `${problem}.${redaction}`, { advice });
 }

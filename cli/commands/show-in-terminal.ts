@@ -19,7 +19,6 @@ import { type GuideView, listGuideDetails, type ProjectPages } from '../../core/
 import { toPlaceId } from '../../core/documents/guides/guide-link';
 import { printPaged } from '../../core/machine/terminal/pager';
 import { formatLocalDay } from '../../core/model/context-files/entry-input';
-import { isRevisionId } from '../../core/model/context-files/model';
 import { getTitle, type StoredEntry } from '../../core/model/entry/entry';
 import { formatKindAndName } from '../../core/model/entry/entry-name';
 import { getDisplayedBody } from '../../core/model/entry/entry-tokens';
@@ -217,6 +216,12 @@ export async function showGuideInTerminal(guide: GuideView, details: GuideDetail
   await printPaged(`${lines.join('\n')}\n`, io);
 }
 
+/** Leaves out the ID of an entry that has a number. A record's ID is only a hash of its path. */
+function formatFooterName(entry: EntryView, project: string): string | undefined {
+  if (isDocument(entry)) return getShortName(entry, project);
+  return getEntryNumber(entry) === undefined ? `ID ${entry.id}` : undefined;
+}
+
 /**
  * Prints an entry. The newest text comes last, next to the prompt, because a long entry scrolls the rest out of view.
  */
@@ -228,7 +233,7 @@ export async function showInTerminal(
   io: ProgramIo,
 ): Promise<void> {
   const style = getPageStyle(io);
-  const { source, id, file, line, newer_version: newerVersion } = entry;
+  const { source, file, line, newer_version: newerVersion } = entry;
   const render = (version: EntryView, warnings: readonly string[]): string[] =>
     renderVersion(version.content, formatHeader(version, catalog.project), warnings, style);
 
@@ -239,8 +244,7 @@ export async function showInTerminal(
   const linkLines = await renderLinks(targets, otherProject, catalog, io);
   const footer = joinDetails([
     source !== 'hub' ? `${path.relative(io.cwd, file)}:${line}` : undefined,
-    // A record's ID is only a hash of its path.
-    isDocument(entry) ? getShortName(entry, catalog.project) : `ID ${isRevisionId(id) ? (entry.first_id ?? id) : id}`,
+    formatFooterName(entry, catalog.project),
     number !== undefined && `Link: ctx show ${commandName} --link`,
   ]);
 

@@ -2,16 +2,26 @@
 
 import fs from 'node:fs';
 import * as vscode from 'vscode';
+import { pluralize } from '../../core/base/units';
+import { findUnreadReplies } from '../../core/client/catalog/unread-replies';
 import type { Change, ChangeResult } from '../../core/client/operations/change';
 import { toEntryDocument } from '../../core/documents/authoring/entry-document';
 import { hasHeadingEntries } from '../../core/model/context-files/parse';
+import { describeNote, formatNoteText, keepNewestNotes, type Note } from '../../core/model/entry/notes';
 import { formatDraftName, getAcceptanceLabel } from '../../core/model/entry/stage-notes';
 import { toPlainTitle } from '../../core/model/entry/untrusted-text';
 import { WORDING } from '../../core/model/entry/wording';
 import { toMessageText } from '../common/safe-text';
 import { askText, SavedText } from '../common/text-prompt';
-import { DISMISS_ACTION, showConfirmation, showInfo, showSuccess } from '../common/vscode-helpers';
-import type { SelectedEntry } from '../feed/entry-actions';
+import {
+  confirmRisk,
+  createAction,
+  DISMISS_ACTION,
+  showConfirmation,
+  showInfo,
+  showSuccess,
+} from '../common/vscode-helpers';
+import { type SelectedEntry, toSelectedEntry } from '../feed/entry-actions';
 import { readEntry } from '../feed/entry-reader';
 import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
@@ -63,7 +73,17 @@ export async function editEntry(app: App, { source, entry }: SelectedEntry): Pro
   await startWriting(local.file, document.offsetAt(range.start) + column);
 }
 
-/** Makes a proposal, a draft or an obsolete entry current, after a confirmation that names what it retires. */
+const MAX_QUOTED_REPLIES = 3;
+
+/** Quotes the newest unread replies for a dialog, each on one line. */
+function quoteReplies(replies: readonly Note[]): string[] {
+  const { notes, omitted } = keepNewestNotes(replies, MAX_QUOTED_REPLIES);
+  const heading = `It has ${pluralize(replies.length, 'unread reply', 'unread replies')}`;
+  const quotes = notes.map((reply) => `${describeNote(reply)}: ${formatNoteText(reply.text)}`);
+  return [omitted === 0 ? `${heading}:` : `${heading}. The latest:`, ...quotes];
+}
+
+/** Makes a proposal, a draft or an obsolete entry current, after a confirmation with its unread replies and what it retires. */
 export async function acceptEntry({ projects, hub, sharing }: App, { source, entry }: SelectedEntry): Promise<void> {
   const project = projects.findOwner(source, entry.origin);
   if (project === undefined || !(await requireTrust())) return;
@@ -86,7 +106,14 @@ export async function acceptEntry({ projects, hub, sharing }: App, { source, ent
   detail.push(await describePlanAudience(hub, project, plan));
 
   const verb = was === 'obsolete' ? 'Restore' : 'Accept';
-  if (!(await showConfirmation(`${verb} ${name}?`, detail.join(' '), verb))) return;
+  const question = `${verb} ${name}?`;
+  const unread = await findUnreadReplies(checkout.catalog, id);
+  const read = createAction('Read Replies', 'ctxHub.feed.openEntry', toSelectedEntry({ source, entry }));
+  const isConfirmed = await (unread === undefined
+    ? showConfirmation(question, detail.join(' '), verb)
+    : confirmRisk(question, [detail.join(' '), ...quoteReplies(unread.replies)], read, `${verb} Anyway`));
+  if (!isConfirmed) return;
+
   const label = getAcceptanceLabel(was, steps.find((step) => step.id === id)?.edit !== undefined);
   await reportChange(sharing, project, await checkout.apply(plan), `${label}: ${name}`);
 }

@@ -50,15 +50,17 @@ export async function showConfirmation(message: string, detail: string, confirmL
 /**
  * Asks a question that the user didn't expect. It may appear while they type, and Enter presses a dialog's first button,
  * so that button is the safe one.
+ * @param detail a text, or several paragraphs
  * @returns whether the user chose `riskyLabel`
  */
 export async function confirmRisk(
   message: string,
-  detail: string,
+  detail: string | readonly string[],
   safeAction: MessageAction,
   riskyLabel: string,
 ): Promise<boolean> {
-  const options = { modal: true, detail: toMessageText(detail, MAX_MESSAGE_LENGTH) };
+  const paragraphs = [detail].flat().map((paragraph) => toMessageText(paragraph, MAX_MESSAGE_LENGTH));
+  const options = { modal: true, detail: paragraphs.join('\n\n') };
   const choice = await vscode.window.showWarningMessage(toMessageText(message), options, safeAction.title, riskyLabel);
   if (choice === safeAction.title) await safeAction.run();
   return choice === riskyLabel;

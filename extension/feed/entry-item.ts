@@ -85,7 +85,7 @@ export const isOnlyToRead = (concern: Concern | undefined): boolean =>
  * Builds a row's `contextValue` from the words that the manifest's menus test, such as `entry.unread.editable.retire`.
  */
 export function getEntryContextValue(
-  { source, entry, unread, concern }: EntryRow,
+  { source, entry, unread, concern, hasOwnNotes }: EntryRow,
   projects: WorkspaceProjects,
 ): string {
   const local = findLocalAddress(projects, source, entry);
@@ -98,7 +98,10 @@ export function getEntryContextValue(
   const capabilities = {
     unread,
     toRead: isOnlyToRead(concern),
-    hasNotes: entry.reply_count !== undefined || entry.flag !== undefined,
+    hasOwnNotes,
+    hasVersions: entry.supersedes !== undefined,
+    obsolete: entry.stage === 'obsolete',
+    task: entry.kind === 'task',
     toDecide: concern?.kind === 'proposal',
     flagged: concern?.kind === 'flag' || (owner !== undefined && entry.flag !== undefined),
     editable: local !== undefined || record !== undefined,
@@ -162,7 +165,7 @@ function chooseIconName({ entry, needsUpdate = false, concern }: EntryRow, hasWa
 }
 
 /**
- * Builds an entry's row, which is listed under its project. Most titles fill the sidebar, so the rest comes after them.
+ * Builds an entry's row, for the feed or the Projects view. Most titles fill the sidebar, so the rest comes after them.
  * @param isInFeed false if a heading says what stage the entry has
  */
 export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, isInFeed = false): vscode.TreeItem {
@@ -180,7 +183,10 @@ export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, isIn
     caveat !== undefined && [caveat, getStateLabel({ ...entry, archived: undefined })].includes(label);
   const details = labels.filter((label) => !repeatsCaveat(label));
   if (reason !== undefined) details.unshift(reason);
-  if (isInFeed && caveat === undefined && entry.edited !== undefined) details.push('updated');
+  if (isInFeed && caveat === undefined) {
+    if (entry.news?.isAcceptance === true) details.unshift('accepted');
+    else if (entry.edited !== undefined) details.push('updated');
+  }
 
   const authors = namesProject ? listCredits({ ...entry, edited: undefined }) : [];
   const source = namesProject ? [escapeLine(origin), ...authors] : [];

@@ -22,6 +22,7 @@ function describeChange(entry: FeedEntry): string {
   const { stage, draft, merged, edited, mirrored } = entry;
   if (stage === 'obsolete') return findCaveat(entry) ?? stage;
   if (draft !== undefined) return stage === 'draft' ? 'drafted' : 'change proposed';
+  if (entry.news?.isAcceptance === true) return 'accepted';
   if (merged === true) return 'merged';
   if (edited !== undefined) return 'updated';
   return mirrored === true ? 'merged' : 'shared';

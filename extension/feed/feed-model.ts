@@ -79,6 +79,8 @@ export interface EntryRow extends RowIdentity {
   readonly namesProject?: boolean;
   /** Whether this is a followed rule that an update would change. */
   readonly needsUpdate?: boolean;
+  /** Whether the user has written a reply, a flag or an answer on the entry that they could erase. */
+  readonly hasOwnNotes?: boolean;
 }
 
 export interface ImportRow extends RowIdentity, FeedImport {
@@ -335,7 +337,8 @@ export class FeedModel {
     const { page, reader } = this.getSource(id);
     const needsUpdate = entry.kind === 'rule' && isChangedRule(entry, reader);
     const key = `${page.hubId} ${entryKey({ origin: entry.origin, id: entry.first_id })}`;
-    return { kind: 'entry', key, source: id, entry, unread: this.isUnreadRow(id, entry), needsUpdate };
+    const hasOwnNotes = page.notedKeys.has(entryKey(entry));
+    return { kind: 'entry', key, source: id, entry, unread: this.isUnreadRow(id, entry), needsUpdate, hasOwnNotes };
   }
 
   getGroupLimit(name: string): number {

@@ -63,6 +63,8 @@ export interface FeedPage {
   readonly flagged: readonly ReceivedView[];
   /** What teammates have proposed for the project. */
   readonly proposals: readonly ReceivedView[];
+  /** The entries on which the user has written a note, by the keys of their newest versions. */
+  readonly notedKeys: ReadonlySet<string>;
   /** The number of entries of each project. */
   readonly counts: ReadonlyMap<string, number>;
   readonly archivedProjects: readonly string[];
@@ -80,6 +82,7 @@ export const EMPTY_PAGE: FeedPage = {
   unread: [],
   flagged: [],
   proposals: [],
+  notedKeys: new Set(),
   counts: new Map(),
   archivedProjects: [],
   lastSequence: 0,
@@ -138,6 +141,7 @@ export async function loadFeedPage(catalog: Catalog, query: FeedPageQuery): Prom
     unread,
     flagged,
     proposals,
+    notedKeys: await catalog.listNotedKeys(),
     counts,
     archivedProjects: summary.progress?.archived ?? [],
     lastSequence,

@@ -171,7 +171,8 @@ export class WhatsNewCards implements WhatsNewSource {
     };
     const buttons = [renderTool(REPLY_COMMAND), MARK_READ_BUTTON, renderTool(FLAG_COMMAND), MENU_BUTTON];
     const tools = `<div class="tools">${buttons.join('')}</div>`;
-    if (concern === undefined) return text + tools;
+    const isAccepted = row.entry.news?.isAcceptance === true && row.entry.stage === 'current';
+    if (concern === undefined) return (isAccepted ? renderReason('accepted', 'Accepted') : '') + text + tools;
 
     const replies = row.replies === undefined ? '' : renderUnreadReplies(row.replies);
     const steps = isOnlyToRead(concern) ? [] : this.listSteps(row).filter(({ command }) => command !== REPLY_COMMAND);
@@ -205,7 +206,7 @@ export class WhatsNewCards implements WhatsNewSource {
     await pickStep(items, options, ({ command }) => vscode.commands.executeCommand(command, row));
   }
 
-  private async renderEntry({ source, entry, concern }: EntryRow): Promise<string> {
+  private async renderEntry({ source, entry, concern, namesProject }: EntryRow): Promise<string> {
     const { projects, view } = this.services;
     const project = projects.byId(source);
     if (project === undefined) return '';
@@ -215,7 +216,7 @@ export class WhatsNewCards implements WhatsNewSource {
       // With the read mark, the card shows what has changed since the user read the entry. A flag or a reply is about
       // the whole text, and the last edit would only distract from it.
       mark: concern?.kind === 'flag' || concern?.kind === 'reply' ? undefined : readMark,
-      omitsProject: concern === undefined,
+      omitsProject: concern === undefined && namesProject !== true,
       note: renderAnswer(concern),
       mentioned: concern?.kind === 'mention' ? reader.client : undefined,
     });

@@ -5,6 +5,7 @@ import { formatCount, formatFeedCounts, formatUnreadCount } from '../project/con
 import { FOR_YOU_PAGE_SIZE, type ForYouView } from './for-you-list';
 import { textToHtml } from './page-html';
 import { WHATS_NEW_PAGE_SIZE, type WhatsNewSection, type WhatsNewView } from './whats-new-list';
+import type { StartCards } from './whats-new-start-list';
 
 /** A part of the page. The page's script replaces only the parts that have changed, so the rest keeps its place. */
 export type Block = { readonly key: string; readonly className: string } & (
@@ -17,6 +18,7 @@ export type WhatsNewAction =
   | 'markProjectRead'
   | 'markEntryRead'
   | 'undo'
+  | 'dismissStart'
   | 'loadMore'
   | 'loadMoreForYou'
   | 'showNew'
@@ -24,6 +26,8 @@ export type WhatsNewAction =
 
 export interface WhatsNewNotes {
   readonly forYou: ForYouView;
+  /** A new user's starting point. */
+  readonly start?: readonly StartCards[];
   /** Why entries may be missing. */
   readonly notice: string | undefined;
   readonly hiddenProjects: readonly string[];
@@ -120,6 +124,28 @@ function renderSection({ project, entries, unreadCount, restCount }: WhatsNewSec
   return { key: `project ${project}`, className: 'project', children };
 }
 
+function renderStartSection({ title, project, cards, restCount }: StartCards): Block {
+  const name = project === undefined ? title : `${title} in ${project}`;
+  const heading = `<h2 tabindex="-1">${textToHtml(name)}</h2>`;
+  const children: Block[] = [{ key: 'heading', className: 'heading', html: heading }];
+  for (const { key, html } of cards) children.push({ key, className: 'item entry', html });
+  if (restCount > 0) {
+    const html = `<a href="command:ctxHub.projects.focus">${formatCount(restCount)} more in the Projects view</a>`;
+    children.push({ key: 'more', className: 'more', html });
+  }
+  return { key: `start ${name}`, className: 'project start', children };
+}
+
+function renderStart(sections: readonly StartCards[]): Block[] {
+  if (sections.length === 0) return [];
+  const html = [
+    '<h2 tabindex="-1">Start here</h2>',
+    '<span class="muted">What your team shared before you joined</span>',
+    renderButton('Dismiss', 'dismissStart', 'quiet'),
+  ];
+  return [{ key: 'start', className: 'start-bar', html: html.join('') }, ...sections.map(renderStartSection)];
+}
+
 function describeEmptyPage({ project, newCount, otherCount }: WhatsNewView, notice: string | undefined) {
   if (newCount > 0)
     return ['There is more to read', `${countEntries(newCount, 'new')} arrived after you opened this page.`] as const;
@@ -146,7 +172,8 @@ export function layOutWhatsNew(fullView: WhatsNewView, notes: WhatsNewNotes): re
   const view = { ...fullView, sections };
   const isEmpty = sections.every(({ entries, restCount }) => entries.length + restCount === 0);
   const hasForYou = notes.forYou.cards.length > 0;
-  if (isEmpty && !hasForYou) return [renderBar(view, notes), renderEmptyPage(view, notes)];
+  const startBlocks = renderStart(notes.start ?? []);
+  if (isEmpty && !hasForYou && startBlocks.length === 0) return [renderBar(view, notes), renderEmptyPage(view, notes)];
 
   const blocks = [renderBar(view, notes)];
   if (hasForYou) blocks.push(renderForYou(notes.forYou));
@@ -154,5 +181,5 @@ export function layOutWhatsNew(fullView: WhatsNewView, notes: WhatsNewNotes): re
   const hasHeadings = view.project === undefined || hasForYou;
   if (!isEmpty) blocks.push(...sections.map((section) => renderSection(section, hasHeadings)));
   const hint = KEY_HINTS.map(([keys, action]) => `<span>${keys} ${action}</span>`).join('');
-  return [...blocks, { key: 'hint', className: 'hint muted', html: hint }];
+  return [...blocks, ...startBlocks, { key: 'hint', className: 'hint muted', html: hint }];
 }

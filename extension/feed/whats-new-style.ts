@@ -44,6 +44,7 @@ html { scroll-padding: 110px 0 56px; }
 .reason { margin: 0 0 2px; font-size: 0.92em; font-weight: 600; color: var(--vscode-textLink-foreground); }
 .reason::first-letter { text-transform: uppercase; }
 .reason.flag { color: var(--vscode-list-warningForeground, var(--vscode-editorWarning-foreground)); }
+.reason.accepted { color: var(--vscode-charts-green); }
 .reason.own { color: var(--vscode-descriptionForeground); }
 .item .quote { margin: 6px 0; padding: 6px 10px; border-left: 3px solid var(--vscode-textLink-foreground); }
 .item .remark { margin-bottom: 0; }
@@ -52,7 +53,7 @@ html { scroll-padding: 110px 0 56px; }
 @media (max-width: 600px) { .item .title { margin-right: 0; } .item .tools { position: static; margin: 4px 0 0 -8px; } }
 .item .entry-actions, .item .entry-actions p { margin: 4px 0 0; }
 .item .title > .open:only-child:not(:hover) { color: var(--vscode-editor-foreground); }
-.project:not(.for-you) .item:not(.unread) .title { opacity: 0.7; }
+.project:not(.for-you, .start) .item:not(.unread) .title { opacity: 0.7; }
 .item .byline { margin: 0; font-size: 0.92em; }
 .item .status { padding: 0 7px; font-weight: 400; }
 .item .note { margin: 6px 0; padding: 1px 10px; }
@@ -67,6 +68,11 @@ html { scroll-padding: 110px 0 56px; }
 .item .entry-text pre { padding: 8px 12px; }
 .item .entry-text .open { white-space: nowrap; }
 .more { display: flex; gap: 8px; align-items: baseline; padding: 6px 24px; }
+.start .more { padding-left: 32px; }
+.start-bar { display: flex; gap: 12px; align-items: baseline; margin: 8px 0 10px; }
+.project + .start-bar { margin-top: 32px; }
+.start-bar h2 { margin: 0; font-size: 1.2em; }
+.start-bar button { margin-left: auto; }
 
 .hint { position: sticky; bottom: 0; z-index: 2; display: flex; gap: 18px; justify-content: center; padding: 7px 0; overflow: hidden; font-size: 0.92em; white-space: nowrap; background: var(--vscode-editor-background); }
 .hint kbd { padding: 0 5px; border: 1px solid var(--rule); border-radius: 4px; font: inherit; color: inherit; background: none; box-shadow: none; vertical-align: baseline; }

@@ -16,6 +16,7 @@ import { type CardServices, WhatsNewCards } from './whats-new-cards';
 import { layOutWhatsNew, type WhatsNewAction } from './whats-new-html';
 import { WhatsNewList, type WhatsNewState } from './whats-new-list';
 import { WHATS_NEW_SCRIPT } from './whats-new-script';
+import { StartList } from './whats-new-start-list';
 import { WHATS_NEW_STYLE } from './whats-new-style';
 
 const VIEW_TYPE = 'ctxHub.whatsNew';
@@ -23,7 +24,7 @@ const VIEW_TYPE = 'ctxHub.whatsNew';
 const WEBVIEW_OPTIONS: vscode.WebviewOptions = {
   enableScripts: true,
   enableForms: false,
-  enableCommandUris: [...PAGE_COMMANDS, 'ctxHub.feed.focus'],
+  enableCommandUris: [...PAGE_COMMANDS, 'ctxHub.feed.focus', 'ctxHub.projects.focus'],
   localResourceRoots: [],
 };
 
@@ -56,6 +57,7 @@ class WhatsNewPage {
   private readonly model: FeedModel;
   private readonly cards: WhatsNewCards;
   private readonly forYou: ForYouList;
+  private readonly start: StartList;
   private readonly renderAgain: () => void;
   private shownBlocks = '';
   /** Reverses the last time that the user marked entries as read here. */
@@ -75,6 +77,7 @@ class WhatsNewPage {
     this.model = view.model;
     this.cards = new WhatsNewCards(services, (fence) => this.highlight(fence));
     this.forYou = new ForYouList((row) => this.cards.renderRow(row));
+    this.start = new StartList(projects, this.model, (row) => this.cards.renderRow(row));
     this.renderAgain = () => {
       this.needsRendering = true;
       updates.request();
@@ -121,6 +124,7 @@ class WhatsNewPage {
     return this.run(async () => {
       await this.services.feed.loadOnce();
       this.list = await WhatsNewList.open(this.cards, state);
+      await this.start.load();
     });
   }
 
@@ -130,6 +134,7 @@ class WhatsNewPage {
       project,
       lastSequences: [...this.model.lastSequences],
     });
+    await this.start.load();
     this.isNewList = true;
     this.undo = undefined;
   }
@@ -176,7 +181,7 @@ class WhatsNewPage {
 
   private async findRow(key: string): Promise<ForYouRow | undefined> {
     const entry = this.list?.findEntry(key);
-    if (entry === undefined) return this.forYou.find(key)?.row;
+    if (entry === undefined) return this.forYou.find(key)?.row ?? this.start.find(key);
     const rows = await this.cards.loadRows([entry]);
     return rows.get(key);
   }
@@ -219,6 +224,8 @@ class WhatsNewPage {
         if (found === undefined || !('entry' in found)) return undefined;
         return this.markWithUndo(() => feed.markRead(found.entry));
       }
+      case 'dismissStart':
+        return this.start.dismiss();
       case 'loadMoreForYou':
         this.forYou.addPage();
         return undefined;
@@ -268,6 +275,7 @@ class WhatsNewPage {
     this.draw();
     if (!needsRendering) return;
     await this.list?.reload();
+    await this.start.load();
     this.draw();
   }
 
@@ -280,6 +288,7 @@ class WhatsNewPage {
     const { cards, restCount } = this.forYou;
     const blocks = layOutWhatsNew(list.describe(), {
       forYou: { cards, restCount },
+      start: list.project === undefined ? this.start.sections : [],
       notice: this.services.feed.notice,
       hiddenProjects: model.filter.hidden,
       canUndo: this.undo !== undefined,

@@ -26,6 +26,7 @@ import type { Wording } from '../../../core/model/entry/wording';
 import { getStaleNote } from '../../../core/model/fields/parse';
 import { parseRecordContent } from '../../../core/model/fields/record-content';
 import { toNewerVersionJson } from '../../../core/reading/view/entry-json';
+import { formatItemArgument } from '../../common/command-names';
 import { pluralize, sanitizeLine } from '../../common/output';
 import { formatUnmergedAnswers, formatWithdrawAnswer, looksAbandoned } from '../../common/unmerged-answers';
 
@@ -104,8 +105,8 @@ export const formatSection = (heading: string, entries: readonly ListedEntry[] =
 export const formatHeading = (title: string, command: string): string => `${title.padEnd(46)}  ${command}`;
 
 /** Names the only entry of a section, so that the command can be pasted as it is. */
-const formatId = ([item, otherItem]: readonly ProjectItem[]): string =>
-  item === undefined || otherItem !== undefined ? '<id>' : shellCommand`${item.id}`;
+const formatId = ([item, otherItem]: readonly ProjectItem[], wording: Wording): string =>
+  item === undefined || otherItem !== undefined ? '<id>' : formatItemArgument(item, wording);
 
 function withNewerVersion(item: ProjectItem, wording: Wording): ListedEntry {
   const { type, state, newerVersion } = item;
@@ -172,7 +173,8 @@ export function formatChangeLines(
     ({ hasUnsharedEdit, state }) => hasUnsharedEdit && !['unmerged', 'shared'].includes(state),
   );
   // In a mirrored project, `--changed` would also send the edits that wait for their merge, and aren't listed here.
-  const editCommand = edits[0]?.isMirrored === true ? `ctx share --id ${formatId(edits)}` : 'ctx share --changed';
+  const editCommand =
+    edits[0]?.isMirrored === true ? `ctx share --id ${formatId(edits, wording)}` : 'ctx share --changed';
   const diverged = select('diverged');
   const awaitingSuccessor = items.filter(
     ({ awaitedId, newerVersion }) => awaitedId !== undefined && newerVersion === undefined,
@@ -202,7 +204,7 @@ export function formatChangeLines(
       selectBehind('retracted').map((item) => withRestoreAdvice(item, wording)),
     ),
     ...formatSection(
-      `Readers don't get the sections below these entries. To join them, run in a terminal: ctx share --id ${formatId(incomplete)}`,
+      `Readers don't get the sections below these entries. To join them, run in a terminal: ctx share --id ${formatId(incomplete, wording)}`,
       incomplete.flatMap(withLeftOutSections),
     ),
     ...formatSection(
@@ -214,11 +216,11 @@ export function formatChangeLines(
       awaitingSuccessor.map((item) => ({ ...item, details: [shellCommand`ctx share --id ${item.awaitedId ?? ''}`] })),
     ),
     ...formatSection(
-      `Not shared, because a newer version exists. Merge or rebase first, or overwrite: ctx share --id ${formatId(diverged)} --replace`,
+      `Not shared, because a newer version exists. Merge or rebase first, or overwrite: ctx share --id ${formatId(diverged, wording)} --replace`,
       diverged.map((item) => withNewerVersion(item, wording)),
     ),
     ...formatSection(
-      formatHeading('Deleted locally, but still shared:', `ctx delete ${formatId(deleted)} --share`),
+      formatHeading('Deleted locally, but still shared:', `ctx delete ${formatId(deleted, wording)} --share`),
       deleted,
     ),
     ...formatSection(
@@ -228,16 +230,16 @@ export function formatChangeLines(
     ...formatSection(
       formatHeading(
         'Retracted. To share a corrected version:',
-        `ctx share --id ${formatId(correctedAfterOwnRetraction)}`,
+        `ctx share --id ${formatId(correctedAfterOwnRetraction, wording)}`,
       ),
       correctedAfterOwnRetraction.map((item) => toRetractedRow(item, wording)),
     ),
     ...formatSection(
-      `Retracted. If your text is safe to share: ctx share --id ${formatId(correctedAfterOtherRetraction)} --replace`,
+      `Retracted. If your text is safe to share: ctx share --id ${formatId(correctedAfterOtherRetraction, wording)} --replace`,
       correctedAfterOtherRetraction.map((item) => toRetractedRow(item, wording)),
     ),
     ...formatSection(
-      `Reverted in Git, but readers still have the newer version. To share your text: ctx share --id ${formatId(reverted)} --replace`,
+      `Reverted in Git, but readers still have the newer version. To share your text: ctx share --id ${formatId(reverted, wording)} --replace`,
       reverted.map((item) => withNewerVersion(item, wording)),
     ),
     ...formatSection(formatHeading('Marked as not confirmed for readers:', 'ctx review'), unconfirmed),

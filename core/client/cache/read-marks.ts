@@ -36,6 +36,8 @@ export interface StoredReadMark extends ViewMark {
   readonly upToTime?: string | undefined;
   /** When the user last read the feed, by this machine's clock. */
   readonly lookedAt?: string | undefined;
+  /** The hub's position when the user joined it. It is removed once they have dismissed their starting point. */
+  readonly joinedAt?: number | undefined;
   /** Whether the mark was taken over from the editor's workspace state, which happens at most once. */
   readonly isSeeded?: boolean | undefined;
 }
@@ -78,7 +80,7 @@ export async function startReadMarks(
   env: Env,
   { hub, head, time }: Pick<Hello, 'hub' | 'head' | 'time'>,
 ): Promise<void> {
-  const mark = { upTo: head.sequence, beyond: [], upToTime: time };
+  const mark = { upTo: head.sequence, beyond: [], upToTime: time, joinedAt: head.sequence };
   const addFirstMark = (marks: MarksByView): Promise<MarksByView> =>
     Promise.resolve(Object.keys(marks).length > 0 ? marks : { [getViewKey({})]: mark });
   // Without the file, the first feed estimates a mark.

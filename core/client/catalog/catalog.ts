@@ -22,7 +22,7 @@ import {
 import { selectEntryUpTo } from '../../machine/cache-db/feed-queries';
 import { hasFlags } from '../../machine/cache-db/flag-queries';
 import { type Backlog, type ImportOrder, selectImported } from '../../machine/cache-db/import-queries';
-import { selectFlaggedBy, selectNote } from '../../machine/cache-db/note-table';
+import { selectFlaggedBy, selectNote, selectNotedBy } from '../../machine/cache-db/note-table';
 import { type ProjectTotals, selectProjectTotals, selectEntryCounts } from '../../machine/cache-db/project-totals';
 import { selectEntriesSince, type CachedEntry } from '../../machine/cache-db/queries';
 import { hasRepliesAfter } from '../../machine/cache-db/reply-queries';
@@ -257,8 +257,11 @@ export class Catalog {
     return (reference) => results[keys.indexOf(toKey(reference))]?.entry;
   }
 
-  /** Inserts a title before each resolvable reference. The result is for display only: never save or share it. */
-  async resolveTitles<E extends EntryView>(entries: readonly E[]): Promise<E[]> {
+  /**
+   * Inserts a title before each resolvable reference. The result is for display only: never save or share it.
+   * @param usesNumbers also puts a shared entry's number in place of its ID, for a person to read
+   */
+  async resolveTitles<E extends EntryView>(entries: readonly E[], usesNumbers = false): Promise<E[]> {
     const titledEntries: E[] = [];
     for (const entry of entries) {
       const { content, origin = this.project } = entry;
@@ -266,7 +269,8 @@ export class Catalog {
       const titledContent = insertReferenceTitles(content, (reference) => {
         const target = findEntry(reference);
         if (target === undefined) return undefined;
-        return { title: target.title, name: isDocument(target) ? getShortName(target, this.project) : undefined };
+        const hasName = isDocument(target) || (usesNumbers && target.number !== undefined);
+        return { title: target.title, name: hasName ? getShortName(target, this.project) : undefined };
       });
       titledEntries.push({ ...entry, content: titledContent });
     }
@@ -498,6 +502,13 @@ export class Catalog {
     const { client, project, hub_id: hubId } = cache.connection;
     const reader = { client, projects: [project, ...(await listProjectNames(this.options.env, hubId))] };
     return (await this.source.readShared((_, entryReader) => entryReader.listRepliedEntries(reader, query))) ?? [];
+  }
+
+  /** Lists the entries on which the user has a note that they could erase, by the keys of their newest versions. */
+  async listNotedKeys(): Promise<ReadonlySet<string>> {
+    const cache = await this.source.findCache();
+    const names = await cache?.entries.read((sql) => selectNotedBy(sql, cache.connection.client));
+    return new Set(names?.map(entryKey));
   }
 
   /** Lists the proposals that teammates have made for the project. */

@@ -106,3 +106,12 @@ export function selectFlaggedBy(sql: Sqlite, client: string): VersionName[] {
     )
     .map((row) => ({ origin: String(row['origin']), id: String(row['version_id']) }));
 }
+
+/** Selects the newest version of each entry on which a person has a reply, a flag or an answer with a text. */
+export function selectNotedBy(sql: Sqlite, client: string): VersionName[] {
+  const query = `select distinct e.origin, coalesce(e.newest, e.id) as id from (
+      select origin, version_id from notes where person = ?1 and text != ''
+      union select origin, version_id from replies where person = ?1
+    ) n cross join entries e on e.id = n.version_id and +e.origin = n.origin`;
+  return sql.all(query, getPersonName(client)).map((row) => ({ origin: String(row['origin']), id: String(row['id']) }));
+}

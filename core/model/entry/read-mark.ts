@@ -85,6 +85,8 @@ export interface News {
   readonly ids: readonly string[];
   /** The earlier news that brought the same mentions, as before the entry was merged or finished. */
   readonly mentionedIn?: readonly Pick<StoredEntry, 'id' | 'sequence'>[];
+  /** Set if the news is that a proposal or a draft was accepted. */
+  readonly isAcceptance?: true;
   /** Set if the entry has only been replaced, which the row of this successor says too. */
   readonly successor?: Pick<StoredEntry, 'origin' | 'id'>;
 }

@@ -20,6 +20,8 @@ export interface Wording {
   readonly offline: string;
   /** Whether a retracted entry's row has its title, which may be the secret. */
   readonly showsRetractedTitles: boolean;
+  /** Whether a suggested command names a shared entry by its number. A script may look for the ID. */
+  readonly suggestsNumbers: boolean;
   readonly currentText: string;
   readonly openDraftsHeading: string;
   readonly withdrawnDraftsHeading: string;
@@ -42,6 +44,7 @@ export const WORDING: Wording = {
   replacementVerb: 'replaced',
   offline: "can't sync",
   showsRetractedTitles: false,
+  suggestsNumbers: true,
   currentText: 'the current text',
   openDraftsHeading: "Your drafts, which aren't current until they are merged:",
   withdrawnDraftsHeading: 'Your drafts that were withdrawn. They still become current if they are merged:',
@@ -63,6 +66,7 @@ export const RELEASED_WORDING: Wording = {
   replacementVerb: 'retired',
   offline: 'not connected',
   showsRetractedTitles: true,
+  suggestsNumbers: false,
   currentText: 'the text that counts',
   openDraftsHeading: 'Your drafts, which count once they are merged:',
   withdrawnDraftsHeading: 'Your drafts that were withdrawn. They still count if they are merged:',

@@ -7,12 +7,15 @@ import { isBacklog, isRepeat } from '../entry/backlog';
 import type { StoredEntry } from '../entry/entry';
 import { listMentioningParagraphs } from '../entry/mentions';
 import type { News } from '../entry/read-mark';
+import { ACCEPT_TOOL } from '../entry/stage';
+import { getDeclaredStage } from '../entry/status';
+import type { DeclaredStage } from '../fields/status';
 import { findSuccessorReference } from './references';
 
 /** A version of an entry. One that exists only in the reader's checkout has no client and no time of arrival. */
-type Version = Pick<StoredEntry, 'origin' | 'id' | 'content' | 'sequence' | 'timestamp'> & {
+type Version = Pick<StoredEntry, 'origin' | 'id' | 'type' | 'content' | 'sequence' | 'timestamp'> & {
   readonly [Key in 'client' | 'received_at' | 'supersedes' | 'meta']?: StoredEntry[Key] | undefined;
-};
+} & { readonly declaredStage?: DeclaredStage | undefined };
 type Versions = readonly Version[];
 
 interface NewsFacts {
@@ -48,6 +51,14 @@ function startsRetirement(versions: Versions, { content, sequence }: Version): b
   return successor !== undefined && findSuccessorReference(previous?.content ?? '')?.id !== successor.id;
 }
 
+/** Whether a version makes current what readers had as a proposal, or as a draft that wasn't merged. */
+function isAcceptance(versions: Versions, version: Version): boolean {
+  if (versions.length === 1 || version.meta?.draft !== undefined) return false;
+  const previous = versions.findLast(({ sequence, meta }) => sequence < version.sequence && meta?.draft === undefined);
+  const wasProposed = previous !== undefined && getDeclaredStage(previous) === 'proposed';
+  return (wasProposed || version.meta?.tool === ACCEPT_TOOL) && getDeclaredStage(version) === 'current';
+}
+
 /** Lists the versions before a position in the log that showed readers every mention in the current text. */
 function listEarlierMentions({ versions, shown }: NewsFacts, position: number): Version[] {
   if (versions.length === 1 || !shown.content.includes('@')) return [];
@@ -77,7 +88,10 @@ export function findNews(facts: NewsFacts): News | undefined {
     const mentionedIn = listEarlierMentions(facts, version.sequence).map(({ id, sequence }) => ({ id, sequence }));
     return mentionedIn.length === 0 ? news : { ...news, mentionedIn };
   };
-  if (!isNewsVersion(claim)) return newsVersion && toNews(newsVersion);
+  if (!isNewsVersion(claim)) {
+    if (newsVersion === undefined) return undefined;
+    return isAcceptance(versions, newsVersion) ? { ...toNews(newsVersion), isAcceptance: true } : toNews(newsVersion);
+  }
 
   const successor = { origin: claim.origin, id: claim.id };
   if (claim.sequence > start) return { ...toNews(claim), successor };

@@ -81,7 +81,7 @@ describe("a team's day (needs a terminal)", () => {
       assert.deepEqual(await listTitles(billing, 'feed'), ['Use Stripe']);
       assert.match(
         await billing.look('feed'),
-        new RegExp(`^Today\n {2}#${stripe} {2}decision {2}web {2}Use Stripe$`, 'm'),
+        new RegExp(`^Today\n {2}#${stripe} {2}decision {2}web {2}lena {2}Use Stripe$`, 'm'),
       );
       assert.match(await billing.print('feed'), /^Nothing new since you last looked/);
       assert.doesNotMatch(await billing.print('status'), /Unread/);

@@ -161,7 +161,7 @@ describe('writing in a terminal (needs a pseudoterminal)', () => {
     const { stdout } = succeeded(
       await answer(start(['delete', 'cents']), [/Delete it\?/, 'y\r'], [/Retire it/, 'y\r']),
     );
-    assert.match(stdout, /secret.*ctx retract cents/);
+    assert.match(stdout, /secret.*ctx retract \d+/);
     assert.doesNotMatch(project.read('CONVENTIONS.md'), /minor units/);
     assert.match(getNewest(), /^Prices are in minor units\n\n\*\*Status\*\*: Retired/);
   });

@@ -6,14 +6,16 @@ import { type MenuManifest, RowActions } from '../../../../extension/feed/row-ac
 
 const manifest = JSON.parse(fs.readFileSync('package.json', 'utf8')) as MenuManifest;
 const actions = new RowActions(manifest);
-const READING = ['Show History', 'Copy Link', 'Copy as Markdown', 'Turn into Rule…', 'Hide Project from Feed'];
+const READING = ['Copy Link', 'Copy as Markdown', 'Turn into Rule…', 'Hide Project from Feed'];
 
 const ROWS: readonly (readonly [contextValue: string, buttons: string[], menu: string[]])[] = [
   ['entry', ['Reply…'], ['Reply…', 'Flag…', ...READING]],
+  ['entry.task', ['Reply…'], ['Reply…', 'Flag…', 'Copy Link', 'Copy as Markdown', 'Hide Project from Feed']],
+  ['entry.obsolete', ['Reply…'], ['Reply…', 'Copy Link', 'Copy as Markdown', 'Hide Project from Feed']],
   [
-    'entry.hasNotes.clearable',
+    'entry.hasOwnNotes.hasVersions.clearable',
     ['Reply…'],
-    ['Reply…', 'Flag…', 'Clear Flag for Everyone', ...READING, 'Erase Your Reply or Flag…'],
+    ['Reply…', 'Flag…', 'Clear Flag for Everyone', 'Show History', ...READING, 'Erase Your Reply or Flag…'],
   ],
   [
     'entry.flagged.editable.clearable.retire',
