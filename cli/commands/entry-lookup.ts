@@ -77,6 +77,20 @@ async function rejectUnknownId(catalog: Catalog, reference: string, { io }: IoCo
   throw createUnknownIdError(reference);
 }
 
+/** Looks an entry up, and also among those that are for the user, but that the subscription leaves out. */
+async function findEntry(catalog: Catalog, reference: string, io: IoContext['io']): Promise<ResolvedEntry | undefined> {
+  const [found] = await catalog.get([reference]);
+  // The replies on one of the project's own entries may be missing too.
+  const unsubscribed = found?.entry.source === 'hub' ? undefined : await catalog.openUnsubscribed();
+  if (unsubscribed === undefined) return found && { ...found, catalog };
+
+  const warning = await (await import('../../core/client/catalog/user-feed')).refreshUnsubscribed(catalog);
+  if (found !== undefined) return { ...found, catalog };
+  const [fetched] = await unsubscribed.get([reference]);
+  if (fetched === undefined && warning !== undefined) createNoticePrinter(io)(warning);
+  return fetched && { ...fetched, catalog: unsubscribed };
+}
+
 /**
  * Resolves any identifier that ctx prints: `12`, `#12`, an ID or part of one, `shop/019c`, `web/no-console` or
  * `rule:no-console`. Syncs first, and works outside a project.
@@ -86,8 +100,7 @@ export async function resolveEntry(reference: string, { io, willWrite }: LookupC
   const paths = await requireReadableProject(io.cwd, io.env, createNoticePrinter(io));
   const reader = await syncBeforeRead(paths, io, { willWrite });
   const catalog = await openCatalog(paths, io, { reader, needsLineNumbers: true });
-  const [found] = await catalog.get([reference]);
-  return found === undefined ? rejectUnknownId(catalog, reference, { io }) : { ...found, catalog };
+  return (await findEntry(catalog, reference, io)) ?? rejectUnknownId(catalog, reference, { io });
 }
 
 /** Returns a context whose current folder is a project that is connected to the link's hub. */
@@ -125,12 +138,12 @@ export async function resolveEntryOrGuide(
   const options = { needsLineNumbers: true, onWarning, onProgress: createProgressPrinter(io) };
   const catalog = await openCatalog(paths, io, { ...options, reader: await syncBeforeRead(paths, io) });
 
-  const findEntry = async (id: string) => (noProjectError === undefined ? (await catalog.get([id]))[0] : undefined);
+  const findIfProject = async (id: string) => (noProjectError === undefined ? findEntry(catalog, id, io) : undefined);
   const section = parseSectionReference(reference);
-  const inSection = section && (await findEntry(section.page));
-  if (inSection?.entry.path !== undefined) return { ...inSection, catalog, heading: section?.heading };
-  const found = await findEntry(reference);
-  if (found !== undefined) return { ...found, catalog };
+  const inSection = section && (await findIfProject(section.page));
+  if (inSection?.entry.path !== undefined) return { ...inSection, heading: section?.heading };
+  const found = await findIfProject(reference);
+  if (found !== undefined) return found;
 
   const { name, ...place } = parseGuideId(reference);
   const guide = await catalog.getGuide(name, () => requestQueryAccess(catalog.reader, 'guide-search', flags, io));

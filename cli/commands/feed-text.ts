@@ -2,7 +2,7 @@
 
 import { groupBy } from '../../core/base/group-by';
 import { DAY_MS, pluralize } from '../../core/base/units';
-import type { Backlog, FlagAnswer, RepliedEntry } from '../../core/client/catalog/catalog';
+import type { Backlog, FlagAnswer, MentionedEntry, RepliedEntry } from '../../core/client/catalog/catalog';
 import { describeFlagAnswer, type UserFeed } from '../../core/client/catalog/user-feed';
 import { defuseForHost, quoteForHost } from '../../core/integrations/ci/host-markdown';
 import { formatLocalDay } from '../../core/model/context-files/entry-input';
@@ -89,6 +89,15 @@ export function quoteReply(reply: Note, entry: Pick<EntryView, 'number'>, style:
   return lines;
 }
 
+function quoteNewestNotes(entry: ReceivedView, notes: readonly Note[], style: TerminalStyle): string[] {
+  const lines: string[] = [];
+  const earlierCount = notes.length - MAX_QUOTED_REPLIES;
+  if (earlierCount > 0)
+    lines.push(`    ${pluralize(earlierCount, 'earlier reply', 'earlier replies')}: ctx show ${entry.number}`);
+  for (const note of notes.slice(-MAX_QUOTED_REPLIES)) lines.push(...quoteReply(note, entry, style));
+  return lines;
+}
+
 /** @param names the name that `ctx show` takes for each entry */
 export function formatReplies(
   replied: readonly RepliedEntry[],
@@ -98,10 +107,7 @@ export function formatReplies(
   const lines: string[] = [];
   for (const [index, { entry, replies }] of replied.entries()) {
     lines.push(formatEntryRow(names[index] ?? '', entry));
-    const earlierCount = replies.length - MAX_QUOTED_REPLIES;
-    if (earlierCount > 0)
-      lines.push(`    ${pluralize(earlierCount, 'earlier reply', 'earlier replies')}: ctx show ${entry.number}`);
-    for (const reply of replies.slice(-MAX_QUOTED_REPLIES)) lines.push(...quoteReply(reply, entry, style));
+    lines.push(...quoteNewestNotes(entry, replies, style));
   }
   return lines.map((line) => `${line}\n`).join('');
 }
@@ -210,21 +216,25 @@ export function formatFeedRows(
 
 const MAX_QUOTE_LENGTH = 300;
 
-/** Quotes the line with the mention below each row, because that line is often a question for the user. */
+/** Quotes each mention below its entry's row, because it is often a question for the user. */
 export function formatMentions(
-  items: readonly ReceivedView[],
+  mentioned: readonly MentionedEntry[],
   names: readonly string[],
   page: UserFeed,
   style: TerminalStyle,
 ): string {
-  let output = '';
-  for (const { item, text } of formatItems(items, names, page, style)) {
-    output += text;
-    const line = findMentionLine(item.content, page.reader.client);
-    if (line !== undefined)
-      output += `${wrapBelowRow(`> ${toSingleLine(line, MAX_QUOTE_LENGTH)}`, style).join('\n')}\n`;
+  const entries = mentioned.map(({ entry }) => entry);
+  const rows = formatItems(entries, names, { ...page, hasMention: () => true }, style);
+  const lines: string[] = [];
+  for (const [index, { entry, mentions }] of mentioned.entries()) {
+    lines.push(rows[index]?.text.trimEnd() ?? '');
+    const inText = mentions.find(({ note }) => note === undefined);
+    const line = inText && findMentionLine(entry.content, [inText.name]);
+    if (line !== undefined) lines.push(...wrapBelowRow(`> ${toSingleLine(line, MAX_QUOTE_LENGTH)}`, style));
+    const notes = mentions.map(({ note }) => note).filter((note) => note !== undefined);
+    lines.push(...quoteNewestNotes(entry, notes, style));
   }
-  return output;
+  return lines.map((line) => `${line}\n`).join('');
 }
 
 /**

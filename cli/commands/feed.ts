@@ -4,13 +4,14 @@ import { type Command, Option } from 'commander';
 import { HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { loadReadMark } from '../../core/client/cache/read-marks';
-import type { Catalog } from '../../core/client/catalog/catalog';
+import type { Catalog, MentionedEntry } from '../../core/client/catalog/catalog';
 import {
   isSmallImport,
   loadLatestEntries,
   loadUserFeed,
-  markAnswersRead,
+  listOtherReplies,
   markAsRead,
+  markForYouRead,
   markReadUpTo,
   type UserFeed,
 } from '../../core/client/catalog/user-feed';
@@ -22,9 +23,11 @@ import {
 } from '../../core/client/setup/reader-project';
 import { formatLocalDay } from '../../core/model/context-files/entry-input';
 import { ENTRY_KINDS } from '../../core/model/entry/entry-kind';
-import { keepNewestNotes } from '../../core/model/entry/notes';
-import { isChangedRule } from '../../core/model/entry/read-mark';
+import { findMentionLine } from '../../core/model/entry/mentions';
+import { getNoteNoun, keepNewestNotes } from '../../core/model/entry/notes';
+import { isChangedRule, isMentionRead } from '../../core/model/entry/read-mark';
 import { formatTimeAgo } from '../../core/model/entry/stage-notes';
+import type { Mention } from '../../core/model/lifecycle/audience';
 import type { HideNotice } from '../../core/model/protocol/responses';
 import { toReleasedText, toFeedJson, toFlagJson, toRepliesJson } from '../../core/reading/view/entry-json';
 import type { EntryQuery } from '../../core/reading/view/entry-query';
@@ -51,6 +54,7 @@ import { SUMMARIES } from './summaries';
 
 interface FeedOptions extends JsonFlag, FilterOptions {
   readonly markdown?: boolean;
+  readonly done?: readonly string[];
 }
 
 const PIPED_ROWS = 200;
@@ -77,6 +81,20 @@ function toRepliedJson({ entry, replies }: UserFeed['replied'][number]): object 
   return { id, type, origin, sequence, number, title, ...toRepliesJson(keepNewestNotes(replies)) };
 }
 
+function toMentionedJson({ entry, mentions }: MentionedEntry, { readMark }: UserFeed): object {
+  const { id, type, origin, sequence, number } = entry;
+  const { title } = toReleasedText(entry);
+  const toJson = (mention: Mention): object => ({
+    sequence: mention.sequence,
+    in: mention.note === undefined ? 'entry' : getNoteNoun(mention.note),
+    client: mention.client,
+    at: mention.at,
+    text: mention.note?.text ?? findMentionLine(entry.content, [mention.name]) ?? title,
+    unread: !isMentionRead(mention, entry, readMark),
+  });
+  return { id, type, origin, sequence, number, title, mentions: mentions.map(toJson) };
+}
+
 /** Lists the imports that are shown as one line. The entries of a small import have rows of their own instead. */
 const listSummarizedImports = ({ imports }: UserFeed): UserFeed['imports'] =>
   imports.filter((entries) => !isSmallImport(entries));
@@ -85,11 +103,12 @@ const listSummarizedImports = ({ imports }: UserFeed): UserFeed['imports'] =>
  * Lists the entries that don't mention the user. Mentions have their own section near the prompt, where a long feed
  * can't bury them.
  */
-const listOtherEntries = ({ entries, mentions }: UserFeed): readonly ReceivedView[] =>
-  entries.filter((entry) => !mentions.some(({ sequence }) => sequence === entry.sequence));
+const listOtherEntries = ({ entries, mentioned }: UserFeed): readonly ReceivedView[] =>
+  entries.filter((entry) => !mentioned.some((other) => other.entry.sequence === entry.sequence));
 
-const hasNews = ({ entries, answers, replied }: UserFeed): boolean =>
-  entries.length + answers.length + replied.length > 0;
+const hasNews = ({ entries, answers, replied, mentioned, readMark }: UserFeed): boolean =>
+  entries.length + answers.length + replied.length > 0 ||
+  mentioned.some(({ entry, mentions }) => mentions.some((mention) => !isMentionRead(mention, entry, readMark)));
 
 const isEmpty = (page: UserFeed): boolean =>
   !hasNews(page) && page.backlogEntries.length + listSummarizedImports(page).length === 0;
@@ -113,14 +132,16 @@ async function printFeed(
   filter: EntryQuery,
   io: ProgramIo,
 ): Promise<void> {
-  const { mentions, backlogEntries, answers, replied, flags, hasMore } = page;
+  const { mentioned, backlogEntries, answers, flags, hasMore } = page;
+  const mentions = mentioned.map(({ entry }) => entry);
+  const replied = listOtherReplies(page);
   const imports = listSummarizedImports(page);
   const now = new Date();
   const style = getTerminalStyle(io);
 
   const shownItems = [...listOtherEntries(page), ...backlogEntries, ...latestItems];
   const names = await catalog.listShortIds(shownItems);
-  const mentionText = formatMentions(mentions, await catalog.listShortIds(mentions), page, style);
+  const mentionText = formatMentions(mentioned, await catalog.listShortIds(mentions), page, style);
   const answerNames = await catalog.listShortIds(answers.map(({ entry }) => entry));
   const answerText = formatAnswers(answers, answerNames, style);
   const replyText = formatReplies(replied, await catalog.listShortIds(replied.map(({ entry }) => entry)), style);
@@ -145,8 +166,10 @@ async function printFeed(
     const name = await findCommandName(catalog, firstItem);
     io.stderr(`\nTo read an entry: ctx show ${name}\n`);
     if (itemForYou !== undefined) io.stderr(`To reply: ctx reply ${name} "<text>"\n`);
+    if (mentions.length > 0) io.stderr(`To dismiss a mention without replying: ctx feed --done ${name}\n`);
   }
   const canContinue = io.stdoutIsTty && filter.since === undefined;
+  if (page.hasMoreMentions) io.stderr('More entries mention you. They are listed once you are done with these.\n');
   if (page.hasMoreReplies)
     io.stderr(`More entries have replies for you.${canContinue ? ' Run this command again to see them.' : ''}\n`);
   if (hasMore)
@@ -161,10 +184,12 @@ async function markShownItems(
   io: ProgramIo,
 ): Promise<void> {
   const isFiltered = since !== undefined || project !== undefined || kind !== undefined;
-  const isComplete = !page.hasMore && !page.hasMoreReplies && !page.lacksNotes && !isFiltered;
-  if (isComplete) return markReadUpTo(readerPaths, io.env, page.lastSequence);
-  await markAsRead(readerPaths, io.env, [...page.entries, ...page.mentions, ...page.backlogEntries]);
-  await markAnswersRead(readerPaths, io.env, [...page.answers, ...page.replied.flatMap(({ replies }) => replies)]);
+  const lacksForYou =
+    page.hasMoreReplies || page.hasMoreMentions || page.lacksNotes || page.forYouWarning !== undefined;
+  const isComplete = !page.hasMore && !lacksForYou && !isFiltered;
+  await markForYouRead(readerPaths, io.env, page);
+  if (isComplete) await markReadUpTo(readerPaths, io.env, page.lastSequence);
+  else await markAsRead(readerPaths, io.env, [...page.entries, ...page.backlogEntries]);
 }
 
 async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: CommandContext): Promise<void> {
@@ -187,7 +212,6 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
     // A script that asks for unread entries gets only those.
     listsImports: filter.since !== undefined || options.json !== true,
     listsReplaced: filter.since !== undefined || options.json === true,
-    listsMentions: isText,
   };
 
   const catalog = await openCatalog(paths, io, { reader: readerPaths });
@@ -197,6 +221,7 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
       advice: 'Run "ctx sync".',
     });
 
+  if (page.forYouWarning !== undefined && options.markdown !== true) createNoticePrinter(io)(page.forYouWarning);
   const { entries: items, backlogEntries, imports, answers, hasMore, flags } = page;
   const textState = isForPerson ? 'read' : 'announced';
   const hidden = await takeHideNotices(paths, env, { until: 'read', marksAs: isText ? textState : undefined });
@@ -213,12 +238,14 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
         answers: answers.map(toAnswerJson),
         replies: page.replied.map(toRepliedJson),
         more_replies: page.hasMoreReplies,
+        mentions: page.mentioned.map((mentioned) => toMentionedJson(mentioned, page)),
+        more_mentions: page.hasMoreMentions,
         ...(hidden.length > 0 && { hidden }),
       }),
     );
   } else if (options.markdown !== true) {
     const latestQuery = { ...filter, limit: filter.limit ?? LATEST_ROWS };
-    const showsLatest = isEmpty(page) && filter.since === undefined;
+    const showsLatest = isEmpty(page) && filter.since === undefined && page.mentioned.length === 0;
     const latestItems = showsLatest ? await loadLatestEntries(catalog, latestQuery) : [];
     await printFeed(catalog, page, latestItems, hidden, filter, io);
     const showsNothing = [items, backlogEntries, latestItems, listSummarizedImports(page)].every(
@@ -241,16 +268,19 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
 
 const HELP = `
 Shows unread entries, newest first, the replies for you, the flags on your
-entries and rules, and the answers to your flags. An entry that says @ and your
-name is labeled, and text output lists it even beyond the limit. In a terminal,
-they then count as read, here and in the editor. Piped output, --json and
---markdown leave them unread.
+entries and rules, and the answers to your flags. In a terminal, they then count
+as read, here and in the editor. Piped output, --json and --markdown leave them
+unread.
+
+An entry, reply or flag that says @ and your name is listed until you reply or
+run --done, for at most 30 days. Done applies on all of your machines.
 
 With --since, shows what the hub received in that time, whether or not you have
 read it. An import of many old entries takes one line.
 
 Examples:
   $ ctx feed
+  $ ctx feed --done 12
   $ ctx feed decision --project billing --since 2w
   $ ctx feed --markdown --since 7d`;
 
@@ -258,8 +288,20 @@ export function addTo(program: Command, context: CommandContext): void {
   addFilterOptions(addCommand(program, 'feed', SUMMARIES.feed, HELP))
     .argument('[type]', ENTRY_KINDS.join(', '))
     .addOption(new Option('--markdown', 'Print a digest to post to a chat').conflicts('json'))
+    .addOption(
+      new Option('--done <id...>', 'Dismiss your mentions on these entries').conflicts([
+        'markdown',
+        'since',
+        'project',
+        'limit',
+      ]),
+    )
     .option('--json', 'Print the result as JSON')
-    .action((type: string | undefined, options: FeedOptions) =>
-      runFeed(parseEntryQuery(parseKindArgument(type, 'feed'), options), options, context),
-    );
+    .action(async (type: string | undefined, options: FeedOptions) => {
+      if (options.done === undefined)
+        return runFeed(parseEntryQuery(parseKindArgument(type, 'feed'), options), options, context);
+      if (type !== undefined)
+        throw new HubError('usage', '--done takes no type. Put the IDs after it: ctx feed --done 12');
+      return (await import('./feed-done')).runFeedDone(options.done, options, context.io);
+    });
 }

@@ -29,6 +29,7 @@ import type { CommandContext } from './command-context';
 import { resolveEntry } from './entry-lookup';
 import { findOwnId, openCurrentCheckout } from './own-item';
 import { retractNote } from './retract-note';
+import { reportMentions } from './share-report';
 
 const SHARE_RESTORED_HINT = ' (not shared yet: run "ctx share --changed")';
 const FOLLOWERS_NOTICE =
@@ -186,6 +187,7 @@ async function runFlag(
   const name = entry.label === undefined ? '' : ` (${getShortName(entry, checkout.project)})`;
   const text = `${kind === 'none' ? clearedLabel : `Marked as ${kind}:`} ${sanitizeLine(entry.title)}${name}\n`;
   printResult(flags, io, 'flagged', { id, type, origin, flag: kind }, text);
+  await reportMentions(checkout, [{ content: reason, type, origin }], io);
 }
 
 const RETRACT_HELP = `

@@ -224,7 +224,7 @@ async function markShown(catalog: Catalog, entry: EntryView, { notes }: Conversa
   const sequence = getNewestSequence(entry);
   if (sequence === undefined) return;
   if (showsNewestVersion(entry)) await markVersionRead(catalog.reader, catalog.options.env, sequence);
-  if (notes.length > 0) await markNotesRead(catalog, sequence);
+  if (notes.length > 0 || catalog.options.readsUnsubscribed === true) await markNotesRead(catalog, sequence);
 }
 
 async function runShowLink(id: string, options: JsonFlag, { io }: IoContext): Promise<void> {

@@ -75,7 +75,7 @@ async function runReply(reference: string, words: readonly string[], flags: Repl
   const action = isRepeated ? 'You have already sent this reply to' : 'Replied to';
   const summary = `${action} ${sanitizeLine(getShortName(entry, catalog.project))}: ${sanitizeTitle(entry.title)}\n`;
   printResult(flags, io, 'replied', { id, type, origin, number, sequence, repeated: isRepeated }, summary);
-  await reportMentions(checkout, [text], io);
+  await reportMentions(checkout, [{ content: text, type, origin }], io);
 }
 
 const HELP = `

@@ -14,7 +14,7 @@ import {
   type ShareOutcome,
   WITHHELD_NOTES,
 } from '../../core/client/operations/change';
-import type { Checkout } from '../../core/client/operations/checkout';
+import type { Checkout, MentioningText } from '../../core/client/operations/checkout';
 import { formatDraftNote } from '../../core/model/entry/stage-notes';
 import { chooseWording, type Wording } from '../../core/model/entry/wording';
 import { createNoticePrinter, sanitizeLine, sanitizeTitle } from '../common/output';
@@ -51,8 +51,12 @@ export function reportHeld({ steps }: ChangeResult, io: ProgramIo): void {
   }
 }
 
-/** Says whom shared texts mention, and warns about a mention that matches no user. */
-export async function reportMentions(checkout: Checkout, texts: readonly string[], io: ProgramIo): Promise<void> {
+/** Says whom shared texts mention, and warns about a mention that reaches no user. */
+export async function reportMentions(
+  checkout: Checkout,
+  texts: readonly MentioningText[],
+  io: ProgramIo,
+): Promise<void> {
   const { summary, warning } = await checkout.describeMentions(texts);
   if (summary !== undefined) io.stderr(`${sanitizeLine(summary)}\n`);
   if (warning !== undefined) createNoticePrinter(io)(warning);

@@ -35,6 +35,7 @@ import { toggleGuideSearch } from './guide-search';
 import * as hub from './hub-commands';
 import { runImport } from './import-entries';
 import { inviteTeammate } from './invite';
+import { markDone } from './mark-done';
 import { mirrorRepository } from './mirror';
 import { newRule, turnIntoRule, turnRowIntoRule } from './new-rule';
 import {
@@ -212,6 +213,7 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.feed.shareRecord': withEntry(share.shareRecord),
     'ctxHub.feed.deleteEntry': withEntry(deleteEntry),
     'ctxHub.feed.takeBack': withEntry(feed.retractFromFeed),
+    'ctxHub.feed.markDone': withOpenEntry(markDone),
     'ctxHub.feed.markRead': withEntry((_, row) => {
       const project = app.projects.byId(row.source);
       if (isUnsharedRow(row) && row.hide !== undefined && project !== undefined)

@@ -11,6 +11,7 @@ import { canClearFlag, type SelectedEntry, toSelectedEntry } from '../feed/entry
 import { readEntry } from '../feed/entry-reader';
 import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
+import { addMentionSummary, listUserNames, warnAboutMentions } from '../share/mentions';
 import { type App, chooseTrustedProject, requireTrust } from './app';
 import { ensureConnected } from './connect';
 import { askAndSendNote } from './note-prompt';
@@ -35,8 +36,14 @@ function sendNote(project: Project, { entry, change, success, ...prompt }: NoteR
   return askAndSendNote({
     ...prompt,
     noun: 'note',
+    listNames: () => listUserNames(project),
     send: async (text) => (await openEditorCheckout(project.paths)).flag(entry, change, text),
-    onSent: () => showSuccess(success),
+    onSent: async (text) => {
+      const checkout = await openEditorCheckout(project.paths);
+      const mentions = await checkout.describeMentions([{ content: text, type: entry.type, origin: entry.origin }]);
+      showSuccess(addMentionSummary(success, mentions.summary));
+      warnAboutMentions(mentions);
+    },
   });
 }
 

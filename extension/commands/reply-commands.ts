@@ -45,7 +45,7 @@ export async function replyToEntry(app: App, selected: SelectedEntry): Promise<v
     onSent: async (text) => {
       await app.feed.markRead(entry, lastSeenNote);
       const checkout = await openEditorCheckout(reader.paths);
-      const mentions = await checkout.describeMentions([text]);
+      const mentions = await checkout.describeMentions([{ content: text, type: entry.type, origin: entry.origin }]);
       showSuccess(addMentionSummary('Replied', mentions.summary));
       warnAboutMentions(mentions);
     },

@@ -76,6 +76,7 @@ interface Settings {
   readonly 'ctxHub.connection.defaultAddress': string;
   readonly 'ctxHub.connection.warnWhenUnreachable': boolean;
   readonly 'ctxHub.feed.pageSize': number;
+  readonly 'ctxHub.feed.notify': boolean;
   readonly 'ctxHub.editor.showFileEntries': boolean;
   readonly 'ctxHub.rules.checkGitSources': boolean;
 }

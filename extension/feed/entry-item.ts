@@ -78,14 +78,13 @@ function describeTime(entry: ReceivedView, isInFeed: boolean): readonly [prefix:
 }
 
 /** Whether a row leaves "For you" once it is read. */
-export const isOnlyToRead = (concern: Concern | undefined): boolean =>
-  concern?.kind === 'mention' || concern?.kind === 'answer' || concern?.kind === 'reply';
+const isOnlyToRead = (concern: Concern | undefined): boolean => concern?.kind === 'answer' || concern?.kind === 'reply';
 
 /**
  * Builds a row's `contextValue` from the words that the manifest's menus test, such as `entry.unread.editable.retire`.
  */
 export function getEntryContextValue(
-  { source, entry, unread, concern, hasOwnNotes }: EntryRow,
+  { source, entry, unread, concern, hasOwnNotes, mentions }: EntryRow,
   projects: WorkspaceProjects,
 ): string {
   const local = findLocalAddress(projects, source, entry);
@@ -98,6 +97,7 @@ export function getEntryContextValue(
   const capabilities = {
     unread,
     toRead: isOnlyToRead(concern),
+    mentioned: mentions !== undefined,
     hasOwnNotes,
     hasVersions: entry.supersedes !== undefined,
     obsolete: entry.stage === 'obsolete',
@@ -123,8 +123,8 @@ export function getEntryContextValue(
 }
 
 /** Says why an entry is listed under "For you", unless its labels do. */
-function listConcernLabels({ concern, replies }: EntryRow): string[] {
-  const reply = replies?.at(-1);
+function listConcernLabels({ concern, replies, mentions }: EntryRow): string[] {
+  const reply = replies?.at(-1) ?? mentions?.at(-1)?.note;
   if (reply !== undefined) return [`${describeNote(reply)}: ${toSingleLine(reply.text)}`];
   if (concern?.kind === 'mention') return ['mentions you'];
   if (concern?.kind !== 'answer') return [];

@@ -314,8 +314,8 @@ async function describePage(
 
 const withoutImage = ({ readImage: _readImage, ...target }: LinkTarget): LinkTarget => target;
 
-function quoteMention(content: string, client: string): string | undefined {
-  const line = findMentionLine(content, client);
+function quoteMention(content: string, name: string): string | undefined {
+  const line = findMentionLine(content, [name]);
   return line && `<blockquote class="quote">${textToHtml(toSingleLine(line, MAX_LISTED_LENGTH))}</blockquote>`;
 }
 
@@ -325,7 +325,7 @@ interface ListOptions {
   readonly mark: ReadMark | undefined;
   /** HTML to show above the text. */
   readonly note: string | undefined;
-  /** The client whose mention must be shown, even if the rest of the text isn't. */
+  /** The name whose mention must be shown, even if the rest of the text isn't. */
   readonly mentioned: string | undefined;
   readonly omitsProject: boolean;
 }

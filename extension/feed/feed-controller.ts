@@ -12,11 +12,13 @@ import {
   markAnswersRead,
   markAsRead,
   markManyAsRead,
+  markMentionsDone,
   markReadUpTo,
   undoMarking,
 } from '../../core/client/catalog/user-feed';
 import { entryKey, type EntryName } from '../../core/model/entry/entry';
 import { type ArrivedEntry, EVERYTHING_READ, type ReadMark } from '../../core/model/entry/read-mark';
+import type { Mention } from '../../core/model/lifecycle/audience';
 import type { HideNotice } from '../../core/model/protocol/responses';
 import { coalesce } from '../common/coalesce';
 import { toMessageText } from '../common/safe-text';
@@ -27,10 +29,12 @@ import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import type { SourceId } from './entry-actions';
 import { type FeedFilter, SHOW_ALL } from './feed-filter';
-import type { FeedModel, FeedReadState } from './feed-model';
+import type { FeedModel } from './feed-model';
 import { EMPTY_PAGE, type FeedPage, loadFeedPage, loadUnread } from './feed-page';
 import type { FeedView } from './feed-view';
+import { findLivePosition, ForYouNotifier } from './for-you-notifier';
 import { toHiddenRow } from './needs-you-items';
+import type { LoadedReadState } from './read-state';
 import { type ReadServices, ReadTracker } from './read-tracker';
 import { UnsharedSearch, type UnsharedServices } from './unshared-search';
 
@@ -56,6 +60,8 @@ export class FeedController {
   private readonly unsharedSearch: UnsharedSearch;
   /** The user's hidden entries that are still under "For you". */
   private readonly hideNotices = new Map<Project, readonly HideNotice[]>();
+  private readonly notifier: ForYouNotifier;
+  private readonly livePositions = new WeakMap<Project, number | undefined>();
   private readonly loadErrors = new Map<Project, string>();
   /** The projects whose page was loaded after their read mark, so that their unread entries are known. */
   private readonly projectsWithUnreadLoaded = new WeakSet<Project>();
@@ -76,6 +82,7 @@ export class FeedController {
     private readonly services: FeedServices,
   ) {
     this.model = view.model;
+    this.notifier = new ForYouNotifier(services.log, () => this.reloadReadStates());
     this.unsharedSearch = new UnsharedSearch(projects, services, () => this.showState());
     const hidden = services.workspaceState.get<string[]>(HIDDEN_PROJECTS_KEY, []);
     this.model.setFilter({ ...SHOW_ALL, hidden });
@@ -85,7 +92,10 @@ export class FeedController {
     });
     view.onDidChangeQuery(() => this.reloadPages());
     projects.onDidChange((project) => {
-      if (project !== undefined) this.checkShareStates(project);
+      if (project !== undefined) {
+        this.checkShareStates(project);
+        this.checkPosition(project);
+      }
       this.showState();
     });
   }
@@ -129,6 +139,21 @@ export class FeedController {
       this.saveAsRead(answers, ({ paths }, read) => markAnswersRead(paths, process.env, read)),
     ]);
     return wasUnread;
+  }
+
+  /**
+   * Takes the mentions on an entry off "For you", on all of the user's machines.
+   * @returns whether it had any
+   */
+  async markDone(version: Pick<EntryName, 'origin' | 'id'>): Promise<boolean> {
+    const reading = this.markRead(version);
+    const marked = this.model.markDone(version);
+    const save = async ({ name, paths }: Project, mentions: readonly Mention[]): Promise<void> => {
+      const error = await markMentionsDone(paths, process.env, mentions);
+      if (error !== undefined) this.services.log.info(`${name}: Done is sent with the next sync. ${error.problem}`);
+    };
+    await Promise.all([reading, this.saveAsRead(marked, save)]);
+    return marked.size > 0;
   }
 
   /** Takes hidden entries off "For you". */
@@ -213,6 +238,7 @@ export class FeedController {
   dispose(): void {
     for (const feed of this.feeds.values()) feed.close();
     this.unsharedSearch.close();
+    this.notifier.dispose();
     this.loadEmitter.dispose();
     this.changeEmitter.dispose();
   }
@@ -241,7 +267,9 @@ export class FeedController {
     const loader = coalesce(() => loadQueue.run(() => this.loadPage(project)));
     const pageThrottle = throttle(PAGE_THROTTLE_MS, loader.request);
 
-    const showReadState = (state: FeedReadState): void => {
+    const showReadState = (state: LoadedReadState): void => {
+      if (state.warning !== undefined) this.services.log.warn(`${project.name}: ${state.warning}`);
+      this.notifier.update(project, state);
       const needsReload = this.model.setReadState(project.id, state);
       if (needsReload) pageThrottle.changed();
       else this.showUnread();
@@ -308,6 +336,14 @@ export class FeedController {
     this.showPages();
   }
 
+  /** An entry that the subscription leaves out raises no event, but it moves the cursor, and may mention the user. */
+  private checkPosition(project: Project): void {
+    const position = findLivePosition(project);
+    if (position === this.livePositions.get(project)) return;
+    this.livePositions.set(project, position);
+    if (position !== undefined) this.feeds.get(project)?.readTracker.reload();
+  }
+
   private checkShareStates(project: Project): void {
     const hasChanged = this.unsharedSearch.updateInputs(project);
     if (!hasChanged) return;
@@ -323,6 +359,10 @@ export class FeedController {
   }
 
   private showUnread(): void {
+    setContext(
+      'ctxHub.hasMentions',
+      this.model.forYouRows.some(({ mentions }) => mentions !== undefined),
+    );
     this.view.changed();
     this.changeEmitter.fire();
   }

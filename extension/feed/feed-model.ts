@@ -13,25 +13,26 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { groupBy } from '../../core/base/group-by';
-import type { FlagAnswer, RepliedEntry } from '../../core/client/catalog/catalog';
+import type { FlagAnswer, MentionedEntry, RepliedEntry } from '../../core/client/catalog/catalog';
 import { entryKey, type EntryName } from '../../core/model/entry/entry';
 import type { Note } from '../../core/model/entry/notes';
 import {
   ANONYMOUS_READER,
   type ArrivedEntry,
   createUnreadTest,
-  createUnseenTest,
   EVERYTHING_READ,
   type FeedReader,
   getAnswerKey,
   getFeedSequence,
   isAnswerUnread,
   isChangedRule,
+  isMentionRead,
   isOwnShare,
   listReadAnswers,
   mergeReadMarks,
   type ReadMark,
 } from '../../core/model/entry/read-mark';
+import type { Mention } from '../../core/model/lifecycle/audience';
 import { getImportKey } from '../../core/model/lifecycle/news';
 import type { ReceivedView } from '../../core/reading/view/entry-view';
 import { MAX_UNREAD_COUNT } from '../project/connection-status';
@@ -49,7 +50,6 @@ import {
   getBatchLimit,
   getGroupLimit,
   type GroupLayout,
-  isSharedByUser,
   listBatches,
   toArrival,
   UNREAD_GROUP,
@@ -75,6 +75,8 @@ export interface EntryRow extends RowIdentity {
   readonly concern?: Concern;
   /** The unread replies for the user, oldest first. A row under "For you" has them whatever its concern is. */
   readonly replies?: readonly Note[];
+  /** The mentions that wait for the user, oldest first. Like `replies`, these don't depend on the concern. */
+  readonly mentions?: readonly Mention[];
   /** Set if no heading above the row names its project. The row then names it, and the entry's author. */
   readonly namesProject?: boolean;
   /** Whether this is a followed rule that an update would change. */
@@ -134,8 +136,10 @@ interface PlacedRow {
 /** What decides which of a project's entries are unread. The state is plain data, so it can cross processes. */
 export interface FeedReadState {
   readonly mark: ReadMark;
-  /** The unread entries that mention the user, newest first. */
-  readonly mentions?: readonly ReceivedView[];
+  /** The entries with mentions that wait for the user, the newest mention first. */
+  readonly mentioned?: readonly MentionedEntry[];
+  /** The flagged entries that the page lacks, because the subscription leaves them out. */
+  readonly unsubscribedFlags?: readonly ReceivedView[];
   /** The unread answers to the user's flags, newest first. */
   readonly answers?: readonly FlagAnswer[];
   /** The entries with unread replies for the user, the newest reply first. */
@@ -149,7 +153,8 @@ interface FeedSource {
   readonly page: FeedPage;
   readonly mark: ReadMark;
   readonly reader: FeedReader;
-  readonly mentions: readonly ReceivedView[];
+  readonly mentioned: readonly MentionedEntry[];
+  readonly unsubscribedFlags: readonly ReceivedView[];
   readonly answers: readonly FlagAnswer[];
   readonly replied: readonly RepliedEntry[];
 }
@@ -167,7 +172,8 @@ const NEW_SOURCE: FeedSource = {
   page: EMPTY_PAGE,
   mark: EVERYTHING_READ,
   reader: ANONYMOUS_READER,
-  mentions: [],
+  mentioned: [],
+  unsubscribedFlags: [],
   answers: [],
   replied: [],
 };
@@ -380,11 +386,19 @@ export class FeedModel {
   }
 
   /** @returns whether the source's page has to be loaded again */
-  setReadState(id: SourceId, { mark, reader, mentions = [], answers = [], replied = [] }: FeedReadState): boolean {
+  setReadState(id: SourceId, state: FeedReadState): boolean {
+    const { mark, reader, mentioned = [], answers = [], replied = [], unsubscribedFlags = [] } = state;
     const followedProjects = new Set(reader.followedProjects);
     const changedRules = new Set(reader.changedRules);
     const previous = this.getSource(id);
-    const current = { mark, mentions, answers, replied, reader: { ...reader, followedProjects, changedRules } };
+    const current = {
+      mark,
+      mentioned,
+      answers,
+      replied,
+      unsubscribedFlags,
+      reader: { ...reader, followedProjects, changedRules },
+    };
     this.update(id, current);
     if (!isDeepStrictEqual(previous.reader, current.reader)) return true;
     if (!hasOnlyAdvanced(previous.mark, mark)) return true;
@@ -475,12 +489,15 @@ export class FeedModel {
   markRead(versions: readonly Pick<EntryName, 'origin' | 'id'>[]): ReadonlyMap<SourceId, readonly ArrivedEntry[]> {
     const keys = new Set(versions.map(entryKey));
     const marked = new Map<SourceId, readonly ArrivedEntry[]>();
-    for (const [id, { page, mark, reader, mentions }] of this.sources) {
+    for (const [id, { page, mark, reader, mentioned }] of this.sources) {
       const isUnread = createUnreadTest(mark, reader);
       const loaded = page.items.filter((item): item is ReceivedView => !isImport(item));
       const pageEntries = [...loaded, ...page.unloaded, ...page.unread];
       // Another project's task is never unread, but it may mention the user.
-      const candidates = [...pageEntries.filter(isUnread), ...mentions.filter(createUnseenTest(mark, reader))];
+      const asking = mentioned.filter(({ entry, mentions }) =>
+        mentions.some((mention) => mention.note === undefined && !isMentionRead(mention, entry, mark)),
+      );
+      const candidates = [...pageEntries.filter(isUnread), ...asking.map(({ entry }) => entry)];
       const matches = candidates.filter((entry) => keys.has(entryKey(entry)));
       const entries = new Map(matches.map((entry) => [entryKey(entry), entry]));
       if (entries.size === 0) continue;
@@ -502,15 +519,33 @@ export class FeedModel {
   ): ReadonlyMap<SourceId, readonly Pick<Note, 'sequence'>[]> {
     const keys = new Set(versions.map(entryKey));
     const marked = new Map<SourceId, readonly Pick<Note, 'sequence'>[]>();
-    for (const [id, { mark, answers, replied }] of this.sources) {
+    for (const [id, { mark, answers, replied, mentioned }] of this.sources) {
       const notes: Pick<Note, 'sequence'>[] = answers.filter(({ entry }) => keys.has(entryKey(entry)));
       for (const { entry, replies } of replied) {
         if (keys.has(entryKey(entry))) notes.push(...replies);
+      }
+      for (const { entry, mentions } of mentioned) {
+        if (keys.has(entryKey(entry))) notes.push(...mentions.filter(({ note }) => note !== undefined));
       }
       const matches = notes.filter((note) => note.sequence <= lastSequence && isAnswerUnread(note, mark));
       if (matches.length === 0) continue;
       this.update(id, { mark: mergeReadMarks(mark, { beyond: matches.map(getAnswerKey) }) });
       marked.set(id, matches);
+    }
+    return marked;
+  }
+
+  /**
+   * Takes an entry's mentions off "For you".
+   * @returns those that each source had
+   */
+  markDone(version: Pick<EntryName, 'origin' | 'id'>): ReadonlyMap<SourceId, readonly Mention[]> {
+    const marked = new Map<SourceId, readonly Mention[]>();
+    for (const [id, { mentioned }] of this.sources) {
+      const item = mentioned.find(({ entry }) => entryKey(entry) === entryKey(version));
+      if (item === undefined) continue;
+      this.update(id, { mentioned: mentioned.filter((other) => other !== item) });
+      marked.set(id, item.mentions);
     }
     return marked;
   }
@@ -568,7 +603,7 @@ export class FeedModel {
     for (const row of kinds.flatMap(listRows)) {
       const listedRow = rowsByKey.get(row.key);
       if (listedRow === undefined) rowsByKey.set(row.key, row);
-      else if (row.replies !== undefined) rowsByKey.set(row.key, { ...listedRow, unread: true, replies: row.replies });
+      else rowsByKey.set(row.key, { ...row, ...listedRow, unread: listedRow.unread || row.unread });
     }
 
     const rows = [...rowsByKey.values()];
@@ -576,10 +611,13 @@ export class FeedModel {
   }
 
   private listSourceConcerns(id: SourceId, kind: Concern['kind']): EntryRow[] {
-    const { page, mark, reader, mentions, answers } = this.getSource(id);
+    const { page, mark, mentioned, answers, unsubscribedFlags } = this.getSource(id);
     switch (kind) {
       case 'flag':
-        return page.flagged.map((entry) => ({ ...this.toEntryRow(id, entry), concern: { kind } }));
+        return [...page.flagged, ...unsubscribedFlags].map((entry) => ({
+          ...this.toEntryRow(id, entry),
+          concern: { kind },
+        }));
       case 'proposal':
         return page.proposals.map((entry) => ({ ...this.toEntryRow(id, entry), concern: { kind } }));
       case 'answer':
@@ -589,10 +627,11 @@ export class FeedModel {
       case 'reply':
         return this.listReplyRows(id);
       case 'mention':
-        return mentions
-          .filter(createUnseenTest(mark, reader))
-          .filter((entry) => !isSharedByUser(entry, reader))
-          .map((entry) => ({ ...this.toEntryRow(id, entry), unread: true, concern: { kind } }));
+        return mentioned.map(({ entry, mentions }) => {
+          const row = this.toEntryRow(id, entry);
+          const unread = row.unread || mentions.some((mention) => !isMentionRead(mention, entry, mark));
+          return { ...row, unread, concern: { kind }, mentions };
+        });
     }
   }
 

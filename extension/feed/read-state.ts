@@ -1,18 +1,22 @@
 /**
  * Loads what decides which of a project's entries are unread: the read mark that all windows and `ctx feed` share, the
- * project's followed rules, and the user's unread mentions, answers and replies. Does not import `vscode`.
+ * project's followed rules, and the user's open mentions, and unread answers and replies. Does not import `vscode`.
  */
 
 import { getReadMarksPath, loadReadMark } from '../../core/client/cache/read-marks';
 import { Catalog } from '../../core/client/catalog/catalog';
-import { loadUserFeed } from '../../core/client/catalog/user-feed';
+import { getMentionStatePath, loadUserFeed } from '../../core/client/catalog/user-feed';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { readConnection } from '../../core/client/state/connection-file';
 import type { FeedReadState } from './feed-model';
 
 export interface LoadedReadState extends FeedReadState {
-  /** The file that changes when the user reads an entry in another window or a terminal. */
-  readonly markFile: string;
+  /** The files that change when the user reads an entry or chooses Done somewhere else. */
+  readonly files: readonly string[];
+  /** Says why mentions and replies may be missing. */
+  readonly warning: string | undefined;
+  /** The cache's position in the hub's log. */
+  readonly lastSequence: number;
 }
 
 /** @returns `undefined` if the project isn't connected, or hasn't synced yet */
@@ -21,16 +25,19 @@ export async function loadReadState(root: string): Promise<LoadedReadState | und
   const env = process.env;
   const connection = await readConnection(paths, env);
   const catalog = connection && new Catalog({ paths, project: connection.project, env });
-  const page = catalog && (await loadUserFeed(catalog, { limit: 0, listsMentions: true }));
+  const page = catalog && (await loadUserFeed(catalog, { limit: 0 }));
   const mark = await loadReadMark(paths, env);
   if (connection === undefined || page === undefined || mark === undefined) return undefined;
 
-  const { answers, mentions, reader, replied } = page;
+  const { answers, mentioned, reader, replied, unsubscribedFlags, forYouWarning, lastSequence } = page;
   return {
-    markFile: getReadMarksPath(env, connection.hub_id),
+    files: [getReadMarksPath(env, connection.hub_id), getMentionStatePath(env, connection)],
     answers,
     replied,
-    mentions,
+    mentioned,
+    unsubscribedFlags,
+    warning: forYouWarning,
+    lastSequence,
     mark,
     reader: { ...reader, followedProjects: [...reader.followedProjects], changedRules: [...reader.changedRules] },
   };

@@ -6,7 +6,6 @@ import { SerialQueue } from '../../core/base/serial-queue';
 import { watchFiles } from '../../core/machine/files/file-watch';
 import { throttle } from '../common/throttle';
 import type { Project } from '../project/project';
-import type { FeedReadState } from './feed-model';
 import type { LoadedReadState } from './read-state';
 import { moveWorkspaceReadMark } from './upgrade/workspace-read-mark';
 
@@ -21,7 +20,7 @@ export interface ReadServices {
 export class ReadTracker {
   private readonly queue = new SerialQueue();
   private readonly reloadThrottle = throttle(RELOAD_THROTTLE_MS, () => this.enqueueLoad());
-  private watcher: { readonly file: string; readonly stop: () => void } | undefined;
+  private watcher: { readonly key: string; readonly stop: () => void } | undefined;
   private isLoadWaiting = false;
   private pendingWriteCount = 0;
   private hasLoaded = false;
@@ -30,7 +29,7 @@ export class ReadTracker {
   constructor(
     private readonly project: Project,
     private readonly services: ReadServices,
-    private readonly show: (state: FeedReadState) => void,
+    private readonly show: (state: LoadedReadState) => void,
   ) {}
 
   reload(): void {
@@ -78,9 +77,9 @@ export class ReadTracker {
     await moveWorkspaceReadMark(this.project, this.services.workspaceState);
     const state = await this.services.loadReadState(this.project);
     if (state === undefined || this.isClosed) return;
-    if (this.watcher?.file !== state.markFile) {
+    if (this.watcher?.key !== state.files.join()) {
       this.watcher?.stop();
-      this.watcher = { file: state.markFile, stop: watchFiles([state.markFile], () => this.reload()) };
+      this.watcher = { key: state.files.join(), stop: watchFiles(state.files, () => this.reload()) };
     }
     // Don't show this state while a change is waiting to be written, because the state is older than that change.
     if (this.pendingWriteCount === 0) this.show(state);

@@ -12,14 +12,14 @@ import { getErrorMessage } from '../../core/base/errors';
 import { groupBy } from '../../core/base/group-by';
 import { describeFlagAnswer } from '../../core/client/catalog/user-feed';
 import { getKindInfo } from '../../core/model/entry/entry-kind';
-import { formatNoteText } from '../../core/model/entry/notes';
+import { formatNoteText, type Note } from '../../core/model/entry/notes';
 import { toPlainTitle } from '../../core/model/entry/untrusted-text';
 import { escapeHtml } from '../../core/reading/page/print-html';
 import { pickStep } from '../common/pick-step';
 import { showInfo } from '../common/vscode-helpers';
 import type { WorkspaceProjects } from '../project/projects';
 import { CONVERSATION_COMMANDS, renderUnreadReplies } from './conversation-html';
-import { getEntryContextValue, isOnlyToRead } from './entry-item';
+import { getEntryContextValue } from './entry-item';
 import type { Highlighter } from './entry-page-html';
 import { renderListedEntry } from './entry-renderer';
 import { MISSING_ENTRY_MESSAGE } from './entry-uri';
@@ -42,6 +42,7 @@ export interface CardServices {
 type LocalRow = Exclude<ForYouRow, EntryRow>;
 
 const REPLY_COMMAND = CONVERSATION_COMMANDS.reply;
+const DONE_COMMAND = 'ctxHub.feed.markDone';
 const FLAG_COMMAND = 'ctxHub.feed.flag';
 const ANSWER_COMMAND = 'ctxHub.feed.answer';
 const PROMPT_COMMANDS = new Set([
@@ -56,6 +57,7 @@ const MARK_READ_COMMAND = 'ctxHub.feed.markRead';
 /** The page's script presses a card's button when the user presses its key. */
 const SHORTCUTS: Readonly<Record<string, string>> = {
   [REPLY_COMMAND]: 'r',
+  [DONE_COMMAND]: 'd',
   [FLAG_COMMAND]: 'f',
   [ANSWER_COMMAND]: 'a',
 };
@@ -92,6 +94,12 @@ function renderAnswer(concern: Concern | undefined): string | undefined {
   const text = answer.note === '' ? '' : `<br>${escapeHtml(formatNoteText(answer.note))}`;
   const sentence = textToHtml(describeFlagAnswer(answer).replace(/\.$/, ''));
   return `<div class="note answer"><p><strong>${sentence}</strong> · ${formatDay(answer.at)}${text}</p></div>`;
+}
+
+/** Lists a card's unread replies and the notes that mention the user, oldest first. */
+function listCardNotes({ replies = [], mentions = [] }: EntryRow): Note[] {
+  const notes = [...replies, ...mentions.map(({ note }) => note).filter((note) => note !== undefined)];
+  return [...new Map(notes.map((note) => [note.sequence, note])).values()].sort((a, b) => a.sequence - b.sequence);
 }
 
 /** Renders a card for an entry that couldn't be rendered, so that the other cards still appear. */
@@ -169,13 +177,24 @@ export class WhatsNewCards implements WhatsNewSource {
       const action = menu.find((offered) => offered.command === command);
       return action === undefined ? '' : renderButton(action, 'quiet');
     };
-    const buttons = [renderTool(REPLY_COMMAND), MARK_READ_BUTTON, renderTool(FLAG_COMMAND), MENU_BUTTON];
+    const doneButton = row.mentions && renderButton({ command: DONE_COMMAND, title: 'Done' }, 'quiet');
+    const buttons = [
+      renderTool(REPLY_COMMAND),
+      doneButton ?? '',
+      MARK_READ_BUTTON,
+      renderTool(FLAG_COMMAND),
+      MENU_BUTTON,
+    ];
     const tools = `<div class="tools">${buttons.join('')}</div>`;
     const isAccepted = row.entry.news?.isAcceptance === true && row.entry.stage === 'current';
     if (concern === undefined) return (isAccepted ? renderReason('accepted', 'Accepted') : '') + text + tools;
 
-    const replies = row.replies === undefined ? '' : renderUnreadReplies(row.replies);
-    const steps = isOnlyToRead(concern) ? [] : this.listSteps(row).filter(({ command }) => command !== REPLY_COMMAND);
+    const notes = listCardNotes(row);
+    const replies = notes.length === 0 ? '' : renderUnreadReplies(notes);
+    const hasSteps = concern.kind === 'flag' || concern.kind === 'proposal';
+    const steps = hasSteps
+      ? this.listSteps(row).filter(({ command }) => ![REPLY_COMMAND, DONE_COMMAND].includes(command))
+      : [];
     return renderReason(concern.kind, REASONS[concern.kind]) + text + replies + renderSteps(steps) + tools;
   }
 
@@ -206,11 +225,11 @@ export class WhatsNewCards implements WhatsNewSource {
     await pickStep(items, options, ({ command }) => vscode.commands.executeCommand(command, row));
   }
 
-  private async renderEntry({ source, entry, concern, namesProject }: EntryRow): Promise<string> {
+  private async renderEntry({ source, entry, concern, namesProject, mentions }: EntryRow): Promise<string> {
     const { projects, view } = this.services;
     const project = projects.byId(source);
     if (project === undefined) return '';
-    const { mark: readMark, reader } = view.model.getQuery(source);
+    const { mark: readMark } = view.model.getQuery(source);
     return renderListedEntry(project, entry, {
       highlight: this.highlight,
       // With the read mark, the card shows what has changed since the user read the entry. A flag or a reply is about
@@ -218,7 +237,7 @@ export class WhatsNewCards implements WhatsNewSource {
       mark: concern?.kind === 'flag' || concern?.kind === 'reply' ? undefined : readMark,
       omitsProject: concern === undefined && namesProject !== true,
       note: renderAnswer(concern),
-      mentioned: concern?.kind === 'mention' ? reader.client : undefined,
+      mentioned: mentions?.find(({ note }) => note === undefined)?.name,
     });
   }
 

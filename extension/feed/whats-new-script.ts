@@ -136,7 +136,7 @@ page.addEventListener('click', (event) => {
 addEventListener('keydown', (event) => {
   const { key, ctrlKey, metaKey, altKey } = event;
   // How many cards each key moves by. A key with 0 clicks one of the current card's buttons.
-  const step = { j: 1, k: -1, m: 1, r: 0, f: 0, a: 0, '.': 0 }[key];
+  const step = { j: 1, k: -1, m: 1, r: 0, d: 0, f: 0, a: 0, '.': 0 }[key];
   if (step === undefined || ctrlKey || metaKey || altKey) return;
   const items = [...page.querySelectorAll('.item')];
   const top = page.querySelector('.bar').getBoundingClientRect().bottom;

@@ -47,6 +47,7 @@ import { ClientAdmin } from '../server/client-admin';
 import { DailyQuota } from '../server/daily-quota';
 import { EntryMarker } from '../server/entry-marker';
 import { Feed } from '../server/feed';
+import { findMentionState } from '../server/for-you';
 import { listHiddenUpdates } from '../server/hide-reports';
 import type { Routes } from '../server/http-routes';
 import type { HubContext } from '../server/hub-context';
@@ -174,6 +175,7 @@ export class RunningHub {
     engine.onClients(() => sessions.recheck());
     engine.onClients(() => sessions.reportArchived());
     engine.onClients(() => sessions.reportHeld());
+    engine.onClients(() => sessions.reportMentions());
     engine.onClients(() => {
       const mirrorsWithGuides = engine.clients
         .listMirrors()
@@ -188,12 +190,12 @@ export class RunningHub {
     this.guides = new GuideStore(config.dataDir, engine.clients, (err) =>
       log.error({ err }, 'the guide index worker failed; it will restart on the next query'),
     );
-    const context = this.createContext(stats);
+    const context = this.createContext(stats, () => searchIndex);
     this.guides.onChange = (project, publisher) => {
       if (this.mirrors.isRunHere(project)) context.mirrorAdmin.reportGuides(project, publisher);
     };
 
-    const searchIndex = new IndexService({
+    const searchIndex: IndexService = new IndexService({
       file: dataFiles(config.dataDir).searchIndex,
       log: engine,
       hiddenSequences: hiddenEntries.sequences,
@@ -283,7 +285,7 @@ export class RunningHub {
   }
 
   /** Creates the context shared by sessions, the web UI and local control. */
-  private createContext(stats: HubStats): SessionContext & SignInContext {
+  private createContext(stats: HubStats, getSearchIndex: () => IndexService): SessionContext & SignInContext {
     const { audit, log, config, crash, key, openedEngine } = this.deps;
     const { engine, hiddenEntries } = openedEngine;
     const { auth, feed, metrics } = this;
@@ -325,6 +327,7 @@ export class RunningHub {
       ...context,
       engine: { ...engine, propose: metrics.withTiming(engine.propose, stats.recordPublishLatency) },
       feed,
+      getSearchIndex,
       clientAdmin,
       peopleAdmin,
       mirrorAdmin: new MirrorAdmin(context, (project) => this.guides.isPublished(project)),
@@ -569,6 +572,7 @@ export class RunningHub {
         identity.kind === 'client' ? this.deps.openedEngine.hiddenEntries.getHideRevision(identity.project) : undefined,
       ...(archived.length > 0 && { archived }),
       held: findReadableHeldFiles(engine.clients, this.auth.getReadFilter(identity)),
+      mention_state: findMentionState(engine.clients.table, identity),
       identity: toPublicIdentity(identity),
       access: this.auth.access(identity),
       ...(identity.kind === 'client' && hasPermission(identity, 'publish') && { salt: this.getSalt(identity.project) }),

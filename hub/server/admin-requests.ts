@@ -10,14 +10,14 @@ import type { AuditReader } from './audit-reader';
 import type { Credential, Identity } from './authenticator';
 import type { ClientAdmin } from './client-admin';
 import type { EntryMarker } from './entry-marker';
+import { type ForYouContext, listUnsubscribed, storeDoneMentions } from './for-you';
 import { listHideNotices } from './hide-reports';
-import type { HubContext } from './hub-context';
 import { listUserNames } from './mention-names';
 import type { MirrorAdmin } from './mirror-admin';
 import type { AdminResponse, PeopleAdmin } from './people-admin';
 import { linkAccount, linkRepository } from './sign-in-admin';
 
-export interface AdminContext extends HubContext {
+export interface AdminContext extends ForYouContext {
   readonly clientAdmin: ClientAdmin;
   readonly peopleAdmin: PeopleAdmin;
   readonly mirrorAdmin: MirrorAdmin;
@@ -130,7 +130,20 @@ export const ADMIN_REQUESTS: { readonly [K in AdminRequestKind]: AdminRequestRul
   user_names: {
     permissions: { client: 'reader', machine: 'reader' },
     cost: 1,
-    handle: (context, _request, caller) => ({ kind: 'user_names', names: listUserNames(context, caller) }),
+    handle: (context, { entry }, caller) => ({ kind: 'user_names', ...listUserNames(context, caller, entry) }),
+  },
+  mentions_done: {
+    permissions: { client: 'reader', machine: 'reader' },
+    cost: 5,
+    handle: async (context, { done }, caller) => {
+      await storeDoneMentions(context, done, caller);
+      return { kind: 'mentions_done' };
+    },
+  },
+  for_you: {
+    permissions: { client: 'reader', machine: 'reader' },
+    cost: 5,
+    handle: listUnsubscribed,
   },
   person_role: {
     permissions: OPERATORS,

@@ -83,6 +83,10 @@ export class SessionTable {
     for (const session of this.sessions) session.reportArchived();
   }
 
+  reportMentions(): void {
+    for (const session of this.sessions) session.reportMentions();
+  }
+
   reportHeld(): void {
     for (const session of this.sessions) session.reportHeld();
   }

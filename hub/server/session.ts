@@ -18,7 +18,8 @@ import type { ProjectNote } from '../state/client-directory';
 import { type AdminContext, handleAdminRequest, type HubAdminRequest, isAdminRequest } from './admin-requests';
 import { type ClientIdentity, findTrustError, getAuditName, hasExpired, type SessionIdentity } from './authenticator';
 import type { DailyQuota } from './daily-quota';
-import type { Feed, FeedListener } from './feed';
+import type { FeedListener } from './feed';
+import { findMentionState } from './for-you';
 import type { LastSeen } from './last-seen';
 import { createLineFilter, findLastBefore, type LineFilter } from './line-filter';
 import { getRequestCost, requirePermission } from './permissions';
@@ -31,7 +32,6 @@ import { encodeEntriesFrame, encodePageFrame, type SessionSocket, encodeTextFram
 import type { WebUiSignIn } from './web-ui-sign-in';
 
 export interface SessionContext extends AdminContext {
-  readonly feed: Feed;
   readonly lastSeen: LastSeen;
   readonly gate: RequestGate;
   readonly signIn: WebUiSignIn;
@@ -99,6 +99,9 @@ export class Session {
   private watchesHeld = false;
   private watchesGuides = false;
   private knowsOfGuides = false;
+  private watchesMentions = false;
+  /** The `mention_state` that the client was last told, as JSON. */
+  private reportedMentions: string | undefined;
   /** The archived projects that the client was last told about. */
   private reportedArchived: readonly string[] = [];
   /** The hub's whole list when it was last compared. While the hub still has the same array, nothing has changed. */
@@ -122,6 +125,7 @@ export class Session {
     this.isLeaderless = hello.leaderless === true;
     this.reportedArchived = hello.archived ?? [];
     this.reportedHeld = hello.held ?? {};
+    this.reportedMentions = JSON.stringify(hello.mention_state);
     this.knowsOfGuides = hello.guide_search !== undefined;
     this.socket.send(encodeTextFrame(JSON.stringify(hello)));
     this.recordSeen();
@@ -194,6 +198,15 @@ export class Session {
     if (JSON.stringify(held) === JSON.stringify(this.reportedHeld)) return;
     this.reportedHeld = held;
     this.socket.send(encodeTextFrame(JSON.stringify({ kind: 'held', held })));
+  }
+
+  /** Tells a listener that its user is done with a mention, perhaps on another machine. No line in the log says so. */
+  reportMentions(): void {
+    if (!this.watchesMentions || !this.socket.isOpen()) return;
+    const state = findMentionState(this.context.engine.clients.table, this.identity);
+    if (JSON.stringify(state) === this.reportedMentions) return;
+    this.reportedMentions = JSON.stringify(state);
+    this.socket.send(encodeTextFrame(JSON.stringify({ kind: 'mention_state', ...state })));
   }
 
   /** Ends the session if its token has expired, was revoked or can't be trusted. Returns whether it did. */
@@ -399,11 +412,13 @@ export class Session {
     this.watchesArchived = request.watch_archived === true;
     this.watchesHeld = request.watch_held === true;
     this.watchesGuides = request.watch_guides === true;
+    this.watchesMentions = request.watch_mentions === true;
 
     // These may have changed since the `hello`.
     this.reportArchived();
     this.reportHeld();
     this.reportGuides();
+    this.reportMentions();
 
     this.respond({ kind: 'listening', request: request.request, head: engine.head() });
     // Send the starting cursor, because the client needs to know its position even if no entries follow.

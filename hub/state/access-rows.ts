@@ -41,7 +41,7 @@ export function applyRows(table: ClientTable, changes: RowChanges): ClientTable 
 
 /** Sorts keys and omits activity, such as jobs, so that the same access gives the same text on every node. */
 function canonicalize(key: string, value: unknown): unknown {
-  if (key === 'last_seen' || key === 'jobs' || key === 'last_pass') return undefined;
+  if (key === 'last_seen' || key === 'jobs' || key === 'last_pass' || key === 'done_mentions') return undefined;
   if (key === 'token_digest') return getFingerprint(value as string);
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
   return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));

@@ -106,7 +106,9 @@ export function withRegistered(table: ClientTable, record: ClientRecord): Client
   const limitedRecord = table.records.find((oldRecord) => isReplaced(oldRecord) && oldRecord.access !== undefined);
   const previousAccess =
     record.person === undefined ? limitedRecord?.access : findActivePerson(table, record.person)?.access;
-  const newRecord = withAccess(record, { ...previousAccess, ...record.access });
+  const { done_mentions } = table.records.find((oldRecord) => isReplaced(oldRecord) && oldRecord.done_mentions) ?? {};
+  const keptRecord = done_mentions === undefined ? record : { ...record, done_mentions };
+  const newRecord = withAccess(keptRecord, { ...previousAccess, ...record.access });
 
   return {
     version: table.version + 1,

@@ -8,7 +8,7 @@ import { linkSchema } from '../../core/model/protocol/repository-link';
 import { stampedMarkSchema, stampedFields } from '../../core/model/protocol/requests';
 import { fromWireError, type DeepReadonly, wireErrorSchema } from '../../core/model/protocol/responses';
 import { ROLES } from '../../core/model/protocol/roles';
-import { accessSchema, limitsSchema, projectSchema } from '../../core/model/protocol/schemas';
+import { accessSchema, doneMentionsSchema, limitsSchema, projectSchema } from '../../core/model/protocol/schemas';
 import { endedSessionSchema } from './ended-sessions';
 import { hashGroupSchema } from './erased-lines';
 import {
@@ -77,6 +77,7 @@ export const commandSchema = z.discriminatedUnion('kind', [
   /** Removes a user, or one of their machines. */
   z.object({ kind: z.literal('remove'), name: z.string(), machine: z.string().optional(), at: timestampSchema }),
   z.object({ kind: z.literal('seen'), ids: z.array(z.string()), day: z.string() }),
+  z.object({ kind: z.literal('mentions_done'), name: z.string(), done: doneMentionsSchema(), at: timestampSchema }),
   // The node that proposes the following commands has already verified the ID token, so that replicas don't need to.
   z.object({
     kind: z.literal('link'),

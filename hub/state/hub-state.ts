@@ -51,6 +51,7 @@ import {
 } from './mirrors';
 import { validateRegistration, withInvited, withJoined, withoutPerson, withRole, withSeen } from './people';
 import { withSharedItem } from './shared-items';
+import { withDoneMentions } from './user-rows';
 
 /** The entry metadata needed for deduplication. */
 export interface IndexedEntry {
@@ -210,6 +211,8 @@ class BatchPlanner {
         return this.applyPersonChange(withoutPerson(clients, command), command.name);
       case 'seen':
         return this.applyChange(withSeen(clients, command.ids, command.day), () => ({ kind: 'seen' }));
+      case 'mentions_done':
+        return this.applyChange(withDoneMentions(clients, command));
       case 'link': {
         const error = validateNotMirrored(clients, command.project);
         return this.applyChange(error ?? withLinked(clients, command));

@@ -10,7 +10,7 @@ import { mirrorSourceSchema, readerNoteSchema } from '../../core/model/protocol/
 import { linkSchema } from '../../core/model/protocol/repository-link';
 import type { DeepReadonly } from '../../core/model/protocol/responses';
 import { isPersonName, repositoryClientName, ROLES } from '../../core/model/protocol/roles';
-import { accessSchema, projectSchema } from '../../core/model/protocol/schemas';
+import { accessSchema, doneMentionsSchema, projectSchema } from '../../core/model/protocol/schemas';
 import { JOB_PURPOSES } from '../../core/model/protocol/sign-in';
 
 /** The public part of a token. */
@@ -24,6 +24,9 @@ const clientNameSchema = z.string().refine(isClientName, 'is not a valid client 
 const lastSeenSchema = z.string().exactOptional();
 /** Read limits. Absent for unlimited access. */
 const optionalAccessSchema = accessSchema.exactOptional();
+
+/** The mentions that the user is done with. See `user-rows.ts`. */
+const doneSchema = doneMentionsSchema().exactOptional();
 
 /** The short-lived token of a linked repository's CI job. */
 export const jobSchema = z.object({
@@ -70,6 +73,7 @@ const storedRecordSchema = z.looseObject({
   token_digest: digestSchema,
   created_at: z.string(),
   last_seen: lastSeenSchema,
+  done_mentions: doneSchema,
   access: optionalAccessSchema,
   /** Set when a user with read limits connects another user's project. A guest can't read that project's entries. */
   is_guest: z.literal(true).exactOptional(),
@@ -169,6 +173,7 @@ export const personSchema = z.looseObject({
   identity: identitySchema.exactOptional(),
   machines: z.array(machineSchema),
   invitations: z.array(invitationSchema),
+  done_mentions: doneSchema,
   removed_at: z.string().exactOptional(),
 });
 

@@ -36,6 +36,7 @@ import { listCorrections } from '../../core/model/entry/search-corrections';
 import { getStage } from '../../core/model/entry/stage';
 import { toSingleLine, toTitleLine, escapeInvisible } from '../../core/model/entry/untrusted-text';
 import { skipWithheldVersions, type WithheldVersion } from '../../core/model/entry/version-chains';
+import type { Recipient } from '../../core/model/lifecycle/audience';
 import { describeUnsearched, type GuideCoverage, HELD_GUIDE_NOTICE } from '../../core/model/protocol/guide-search';
 import type { Cursor } from '../../core/model/protocol/log-line';
 import { canRead, type ReadFilter } from '../../core/model/protocol/read-access';
@@ -104,6 +105,7 @@ import { listChainRows, ProjectIndex } from './project-index';
 import { readSharedRule } from './rule-details';
 import { buildGuideTargets, buildTextDetails, listLinks } from './text-details';
 import { TimelinePlaceFinder } from './timeline-places';
+import { type ProjectSubscription, selectUnsubscribed, type UnsubscribedEntries } from './unsubscribed-entries';
 import { toEntryQuery, withAnyKind, withAnyProject } from './web-query';
 
 const MAX_OTHER_ENTRIES = 3;
@@ -417,6 +419,17 @@ export class EntryIndex {
 
   mentions(entry: StoredEntry, reader: IndexReader): Promise<IndexRows> {
     return this.read((sql) => this.projectIndex.listMentioning(createReaderView(sql, reader), entry));
+  }
+
+  listUnsubscribed(
+    recipient: Recipient,
+    subscription: ProjectSubscription,
+    nowMs: number,
+    reader: IndexReader,
+  ): Promise<UnsubscribedEntries> {
+    return this.read((sql) =>
+      selectUnsubscribed(sql, createReaderView(sql, reader).entries, recipient, subscription, nowMs),
+    );
   }
 
   project(name: string, reader: IndexReader): Promise<IndexRows> {

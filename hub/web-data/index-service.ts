@@ -13,6 +13,7 @@ import { describeGuideText } from '../../core/machine/cache-db/path-targets';
 import type { AgentSearch } from '../../core/machine/lookup/agent-search';
 import type { StoredEntry } from '../../core/model/entry/entry';
 import type { HeldFiles } from '../../core/model/entry/held-files';
+import type { Recipient } from '../../core/model/lifecycle/audience';
 import { describeGaps } from '../../core/model/protocol/guide-search';
 import type { Cursor } from '../../core/model/protocol/log-line';
 import { canRead, type ReadFilter } from '../../core/model/protocol/read-access';
@@ -41,6 +42,7 @@ import type { AgentResult, EntryIndex, IndexReader } from './entry-index';
 import { addFolders, describeListGuides, lookUpGuide, findGuides } from './query-guides';
 import { findMeaning } from './query-meaning';
 import { listLinks } from './text-details';
+import type { ProjectSubscription, UnsubscribedEntries } from './unsubscribed-entries';
 import { toEntryQuery, withAnyKind, withAnyProject } from './web-query';
 
 /** The number of log bytes indexed per step. An incoming query waits for at most one step. */
@@ -188,6 +190,17 @@ export class IndexService {
       entry &&
       this.toIndexList(await this.runQuery(() => this.worker.call('mentions', entry, this.toIndexReader(reader))))
     );
+  }
+
+  async listUnsubscribed(
+    recipient: Recipient,
+    subscription: ProjectSubscription,
+    reader: ReadFilter,
+  ): Promise<UnsubscribedEntries & { readonly isIncomplete: boolean }> {
+    const found = await this.runQuery(() =>
+      this.worker.call('listUnsubscribed', recipient, subscription, Date.now(), this.toIndexReader(reader)),
+    );
+    return { ...found, isIncomplete: this.isIncomplete() };
   }
 
   async project(name: string, reader: ReadFilter): Promise<IndexList> {

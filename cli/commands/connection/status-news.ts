@@ -5,7 +5,7 @@
 
 import { onHubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
-import { loadUserFeed } from '../../../core/client/catalog/user-feed';
+import { listOtherReplies, loadUserFeed } from '../../../core/client/catalog/user-feed';
 import {
   type OutdatedSource,
   countPendingUpdates,
@@ -51,7 +51,7 @@ interface NewsOptions {
   readonly isOnline: boolean;
   /** Whether a repair of the hub may have dropped entries. If not, the search for them is skipped. */
   readonly mayHaveDropped: boolean;
-  /** False for JSON, which doesn't count mentions. */
+  /** False for JSON, which doesn't announce hidden entries. */
   readonly isText: boolean;
 }
 
@@ -61,23 +61,25 @@ export async function collectNews(
   io: ProgramIo,
 ) {
   const catalog = await openCatalog(paths, io);
-  const page = await loadUserFeed(catalog, { limit: MAX_COUNTED_ENTRIES, listsMentions: isText }).catch(
+  const page = await loadUserFeed(catalog, { limit: MAX_COUNTED_ENTRIES }).catch(
     onHubError(({ message }) => {
       createNoticePrinter(io)(message);
       return undefined;
     }),
   );
 
-  const { entries = [], hasMore = false, flags = [], mentions = [], answers = [], replied = [] } = page ?? {};
-  const forYouEntries = [...flags, ...mentions, ...[...answers, ...replied].map(({ entry }) => entry)];
+  const { entries = [], hasMore = false, flags = [], mentioned = [], answers = [], replied = [] } = page ?? {};
+  if (page?.forYouWarning !== undefined && isOnline) createNoticePrinter(io)(page.forYouWarning);
+  const forYouEntries = [...flags, ...[...mentioned, ...answers, ...replied].map(({ entry }) => entry)];
   return {
     unreadItems: entries.filter((entry) => page?.isUnread(entry)),
     forYouSequences: new Set(forYouEntries.map(({ sequence }) => sequence)),
     hasMore,
     flags,
-    mentionCount: mentions.length,
+    mentionCount: mentioned.length,
+    hasMoreMentions: page?.hasMoreMentions === true,
     answerCount: answers.length,
-    replyCount: replied.reduce((count, { replies }) => count + replies.length, 0),
+    replyCount: listOtherReplies({ replied, mentioned }).reduce((count, { replies }) => count + replies.length, 0),
     hasMoreReplies: page?.hasMoreReplies === true,
     flagLines: await formatOpenFlags(flags, catalog, getTerminalStyle(io)),
     dropped: mayHaveDropped ? await findDroppedEntries(paths, io.env) : [],
@@ -111,9 +113,13 @@ function summarizeUnread(news: News): string[] {
   return [`  ${counts.join(', ')} from ${origins.join(', ')}${news.hasMore ? ', and more' : ''}`];
 }
 
-function summarizeForYou({ mentionCount, replyCount, hasMoreReplies, answerCount, hidden }: News): string[] {
+function summarizeForYou(news: News): string[] {
+  const { mentionCount, hasMoreMentions, replyCount, hasMoreReplies, answerCount, hidden } = news;
   const lines = formatHideNotices(hidden, '  ');
-  if (mentionCount > 0) lines.push(`  ${pluralize(mentionCount, 'entry mentions', 'entries mention')} you`);
+  if (mentionCount > 0)
+    lines.push(
+      `  ${pluralize(mentionCount, 'entry mentions', 'entries mention')} you${hasMoreMentions ? ', and more' : ''}`,
+    );
   if (replyCount > 0) lines.push(`  ${describeReplyCount(replyCount)}${hasMoreReplies ? ', and more' : ''}`);
   if (answerCount > 0) lines.push(`  ${pluralize(answerCount, 'answer to your flag', 'answers to your flags')}`);
   return lines;

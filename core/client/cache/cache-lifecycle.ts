@@ -19,6 +19,8 @@ import { removeExport } from './markdown-export';
 import {
   getFrozenCachePath,
   isSameHub,
+  listCachePaths,
+  createUnsubscribedCache,
   openProjectCache,
   type ProjectCache,
   getCachePath,
@@ -36,7 +38,8 @@ export async function pruneCaches(env: Env, currentConnection?: Connection): Pro
   const connections = (await listConnectedProjects(env))
     .map(({ connection }) => connection)
     .concat(currentConnection ?? []);
-  const usedFileNames = new Set(connections.map((connection) => path.basename(getCachePath(env, connection))));
+  const usedFiles = connections.flatMap((connection) => listCachePaths(env, connection));
+  const usedFileNames = new Set(usedFiles.map((file) => path.basename(file)));
 
   // A rollback journal can outlive its database, so `<hash>.db-journal` also stands for `<hash>.db`.
   const databaseNames = listDirectory(ctxHome(env, 'received'))
@@ -53,8 +56,10 @@ export async function pruneCaches(env: Env, currentConnection?: Connection): Pro
  */
 export async function releaseCache(
   env: Env,
-  { connection: { token }, entries: entryCache }: ProjectCache,
+  { connection: oldConnection, entries: entryCache }: ProjectCache,
 ): Promise<void> {
+  const { token } = oldConnection;
+  await createUnsubscribedCache(env, oldConnection).entries.remove();
   const isUsedByOtherProject = (await listConnectedProjects(env)).some(
     ({ connection, folder }) =>
       folder !== undefined && connection.token !== token && getCachePath(env, connection) === entryCache.file,

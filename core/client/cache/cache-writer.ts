@@ -50,6 +50,7 @@ import {
   openProjectCache,
   type ProjectCache,
   createProjectCache,
+  createUnsubscribedCache,
   buildCacheView,
 } from './project-cache';
 import { fetchMissingNotes } from './upgrade/missing-notes';
@@ -165,6 +166,9 @@ export class CacheWriter {
     const isAhead = cursor.sequence > getSequence(this.appliedCursor);
     const incoming = classifyIncoming(entries, this.incomingFilter);
     const { receivedEntries, localEntries, marks, skippedCount } = incoming;
+    // That database follows no marks. It is fetched again when the user next looks at "For you".
+    if (marks.some(({ kind }) => kind === 'hidden'))
+      await createUnsubscribedCache(this.options.env, this.connection).entries.remove();
     if (isAhead) {
       const outcome = await this.storeInCache(batch, incoming);
       if (outcome === 'behind') {

@@ -26,7 +26,7 @@ import { removeIndexFiles } from '../state/index-folder';
 import { pruneCaches } from './cache-lifecycle';
 import { listJournals } from './journal-list';
 import { getExportPath, getMarkdownPath, writeExport } from './markdown-export';
-import { isSameHub, getCachePath, createProjectCache, type ProjectCache } from './project-cache';
+import { isSameHub, listCachePaths, createProjectCache, type ProjectCache } from './project-cache';
 import { removeReceivedFiles } from './upgrade/received-files';
 
 type RetractedIds = Pick<Retraction, 'origin' | 'ids'>;
@@ -142,7 +142,7 @@ export async function eraseRetracted(
     isSameHub(connection, currentConnection),
   );
   const connections = [currentConnection, ...projects.map(({ connection }) => connection)];
-  for (const file of new Set(connections.map((connection) => getCachePath(env, connection)))) {
+  for (const file of new Set(connections.flatMap((connection) => listCachePaths(env, connection)))) {
     await collectFailure(file, new EntryCache(file).erase(retractions));
   }
 

@@ -1,6 +1,7 @@
 /** Locates and opens a project's local cache. Projects with the same access and subscription share one database. */
 
 import fs from 'node:fs';
+import path from 'node:path';
 import { onHubError } from '../../base/errors';
 import { type SyncProgress, EntryCache } from '../../machine/cache-db/entry-cache';
 import { selectPossiblyLocalEntries, type CacheView } from '../../machine/cache-db/queries';
@@ -59,6 +60,16 @@ export function getCachePath(env: Env, connection: Connection): string {
   ]);
 }
 
+/** Returns the path of the database with the entries that are for the user, but that the subscription leaves out. */
+export const getUnsubscribedCachePath = (env: Env, connection: Connection): string =>
+  getDatabasePath(env, [path.basename(getCachePath(env, connection)), connection.client, connection.project]);
+
+/** Lists every database that may have text that a project has received. */
+export const listCachePaths = (env: Env, connection: Connection): string[] => [
+  getCachePath(env, connection),
+  getUnsubscribedCachePath(env, connection),
+];
+
 /** Returns the path of a file that records a recent timeout, so that other commands don't wait for the hub too. */
 export function getBackoffPath(env: Env, connection: Connection): string {
   // A hub that missed a shorter wait may respond within this one.
@@ -87,6 +98,15 @@ export const createProjectCache = (
 ): ProjectCache => ({
   connection,
   entries: new EntryCache(getCachePath(env, connection), onWarning),
+});
+
+export const hasNarrowSubscription = ({ types, origins, days }: Connection): boolean =>
+  origins !== undefined || days !== undefined || ENTRY_TYPES.some((type) => types?.includes(type) === false);
+
+/** Opens the database of {@link getUnsubscribedCachePath}, in which the subscription hides nothing. */
+export const createUnsubscribedCache = (env: Env, connection: Connection): ProjectCache => ({
+  connection: { ...connection, types: undefined, origins: undefined, days: undefined },
+  entries: new EntryCache(getUnsubscribedCachePath(env, connection)),
 });
 
 export async function openProjectCache(

@@ -24,6 +24,7 @@ import { ENTRY_TYPES, entryKey } from '../../model/entry/entry';
 import { mergeReadMarks, type ReadMark } from '../../model/entry/read-mark';
 import type { Hello, HideNotice } from '../../model/protocol/responses';
 import type { ProjectPaths } from '../project/project-directory';
+import type { Connection } from '../state/connection-file';
 import { findHubFolder } from '../state/hub-folder';
 import { type NoticeState, readNoticeFile, toNoticeKey } from './hide-notices';
 import { findProjectCache, type ProjectCache } from './project-cache';
@@ -40,7 +41,11 @@ export interface StoredReadMark extends ViewMark {
   readonly joinedAt?: number | undefined;
   /** Whether the mark was taken over from the editor's workspace state, which happens at most once. */
   readonly isSeeded?: boolean | undefined;
+  /** The mark as it was while reading still took a mention off "For you". Those mentions count as done. */
+  readonly doneMark?: ViewMark | undefined;
 }
+
+const NOTHING_READ: ReadMark = { upTo: 0, beyond: [] };
 
 /** The marks by {@link getViewKey}. The one that changed last comes last. */
 type MarksByView = Readonly<Record<string, StoredReadMark>>;
@@ -61,7 +66,15 @@ async function readMarks(file: string): Promise<MarksByView | undefined> {
   const text = (await readRegularFile(file))?.bytes.toString('utf8') ?? '';
   const { format, marks } = (tryParseJson(text) ?? {}) as { readonly format?: number; readonly marks?: object };
   if (format !== undefined && format > FORMAT) return undefined;
-  return Object.fromEntries(Object.entries(marks ?? {}).filter(([, mark]) => isReadMark(mark)));
+  const validMarks = Object.entries(marks ?? {}).filter(([, mark]) => isReadMark(mark)) as [string, StoredReadMark][];
+  return Object.fromEntries(validMarks.map(([viewKey, mark]) => [viewKey, withDoneMark(mark)]));
+}
+
+/** A mark that lacks the field hasn't been written since Done was added, so all that it has read is done. */
+function withDoneMark(mark: StoredReadMark): StoredReadMark {
+  if (isReadMark(mark.doneMark)) return mark;
+  const { upTo, beyond, startedAt, upToByProject } = mark;
+  return { ...mark, doneMark: { upTo, beyond, startedAt, upToByProject } };
 }
 
 async function editMarks(file: string, edit: (marks: MarksByView) => Promise<MarksByView>): Promise<void> {
@@ -80,7 +93,7 @@ export async function startReadMarks(
   env: Env,
   { hub, head, time }: Pick<Hello, 'hub' | 'head' | 'time'>,
 ): Promise<void> {
-  const mark = { upTo: head.sequence, beyond: [], upToTime: time, joinedAt: head.sequence };
+  const mark = { upTo: head.sequence, beyond: [], upToTime: time, joinedAt: head.sequence, doneMark: NOTHING_READ };
   const addFirstMark = (marks: MarksByView): Promise<MarksByView> =>
     Promise.resolve(Object.keys(marks).length > 0 ? marks : { [getViewKey({})]: mark });
   // Without the file, the first feed estimates a mark.
@@ -128,7 +141,9 @@ async function findMark(marks: MarksByView, { connection, entries }: ProjectCach
   const storedMark = ownMark ?? Object.values(marks).at(-1);
   if (storedMark === undefined) return undefined;
   const mark = (await entries.read((sql) => rewindIfRestored(sql, storedMark))) ?? storedMark;
-  return ownMark === undefined ? { ...mark, startedAt: mark.upTo, upToByProject: undefined } : mark;
+  return ownMark === undefined
+    ? { ...mark, startedAt: mark.upTo, upToByProject: undefined, doneMark: NOTHING_READ }
+    : mark;
 }
 
 /** Adds what the user has read in projects with other subscriptions. */
@@ -177,7 +192,11 @@ export async function updateReadMark(
       : (storedMark ?? (await estimateMark(paths, env, cache)));
     if (baseMark === undefined) return marks;
 
-    const oldMark = { ...baseMark, ...mergeReadMarks(baseMark, seed ?? {}) };
+    const oldMark = {
+      doneMark: storedMark?.doneMark ?? NOTHING_READ,
+      ...baseMark,
+      ...mergeReadMarks(baseMark, seed ?? {}),
+    };
     const changedMark: StoredReadMark = { ...oldMark, ...change(oldMark), otherViews: undefined };
 
     const readTime = (sql: Sqlite): string | undefined =>
@@ -212,6 +231,14 @@ export async function loadReadMark(paths: ProjectPaths, env: Env): Promise<Store
     : await updateReadMark(paths, env, (mark) => mark).catch(onHubError(() => undefined));
   const mark = newMark ?? (await findMark(marks, cache)) ?? (await estimateMark(paths, env, cache));
   return mark && includeOtherViews(mark, marks, cache);
+}
+
+/** Loads what the user had read in any project while reading still took a mention off "For you". */
+export async function loadDoneMark(env: Env, connection: Connection): Promise<ReadMark> {
+  const marks = (await readMarks(getReadMarksPath(env, connection.hub_id))) ?? {};
+  const doneMarks = new Map(Object.entries(marks).map(([key, mark]) => [key, mark.doneMark ?? NOTHING_READ]));
+  // No view is the reader's own here, so that none counts for entries that it never received.
+  return addOtherViews(getViewKey({}), NOTHING_READ, doneMarks);
 }
 
 /** Lists the user's hidden entries whose notice hasn't reached this state. */

@@ -18,6 +18,7 @@ import type { CacheWriter } from './cache-writer';
 import { updateHideNotices } from './hide-notices';
 import { assertNoLostEntries } from './lost-entries';
 import { handBackRetractions } from './lost-retractions';
+import { exchangeMentionState, updateMentionState } from './mention-state';
 import type { SyncStatus } from './sync-status';
 
 interface SyncSessionOptions {
@@ -114,6 +115,13 @@ export class SyncSession {
     const isSendOnly = isAwaitingApproval || filter.types?.length === 0;
     status.update({ cursor: isSendOnly ? head : cursor });
 
+    const { env } = outbox.folder;
+    // A failure can wait for the next session, and must not keep entries from arriving.
+    const ignoreFailure = onHubError(() => undefined);
+    await exchangeMentionState(session, env, writer.connection).catch(ignoreFailure);
+    session.onMentionState = async (state) => {
+      await updateMentionState(env, writer.connection, state).catch(ignoreFailure);
+    };
     session.onMirrorLabels = (changes) => this.trackTask(writer.applyMirrorLabels(changes));
     session.onGuides = (machine) => this.trackTask(connection.save({ guides_machine: machine }));
     if (isSendOnly) return head;

@@ -26,7 +26,7 @@ import {
   toFileVersion,
 } from '../../reading/view/entry-view';
 import { getExportPath } from '../cache/markdown-export';
-import { findProjectCache, buildCacheView } from '../cache/project-cache';
+import { findProjectCache, buildCacheView, createUnsubscribedCache } from '../cache/project-cache';
 import { findGuideDays } from '../guides/guide-days';
 import { loadGuideIndex } from '../guides/guide-index';
 import type { ProgressListener } from '../guides/indexed-guide';
@@ -65,6 +65,8 @@ export interface CatalogOptions {
   readonly records?: RecordSet | undefined;
   /** Shares Git's answers with the rest of a command. */
   readonly askGit?: AskGit | undefined;
+  /** Reads only the entries that are for the user, but that the subscription leaves out. */
+  readonly readsUnsubscribed?: boolean | undefined;
   /** Looks up the line of each received entry in the export, which is slow. */
   readonly needsLineNumbers?: boolean | undefined;
 }
@@ -89,7 +91,11 @@ export class CatalogSource {
    * @returns undefined if the project isn't connected
    * @throws HubError if the connection is unusable
    */
-  readonly findCache = lazy(() => findProjectCache(this.reader, this.options.env, this.warn));
+  readonly findCache = lazy(async () => {
+    const { env, readsUnsubscribed } = this.options;
+    const cache = await findProjectCache(this.reader, env, this.warn);
+    return cache !== undefined && readsUnsubscribed === true ? createUnsubscribedCache(env, cache.connection) : cache;
+  });
 
   readonly checkRecords = lazy(async () => {
     const { paths, env, records } = this.options;

@@ -12,20 +12,21 @@ import { HubError, onHubError } from '../../base/errors';
 import { type GuideView, parseGuideReference } from '../../documents/guides/guide';
 import { isPage } from '../../documents/guides/page-names';
 import { selectSyncProgress, type SyncProgress } from '../../machine/cache-db/entry-cache';
-import {
-  EntryReader,
-  type EntryHistory,
-  type FlagAnswer,
-  type RepliedEntry,
-  type ReplyQuery,
-} from '../../machine/cache-db/entry-reader';
+import { EntryReader, type EntryHistory, type FlagAnswer } from '../../machine/cache-db/entry-reader';
 import { selectEntryUpTo } from '../../machine/cache-db/feed-queries';
 import { hasFlags } from '../../machine/cache-db/flag-queries';
+import {
+  type ForYou,
+  type ForYouQuery,
+  mayHaveForYou,
+  type MentionedEntry,
+  type RepliedEntry,
+  selectForYou,
+} from '../../machine/cache-db/for-you';
 import { type Backlog, type ImportOrder, selectImported } from '../../machine/cache-db/import-queries';
-import { selectFlaggedBy, selectNote, selectNotedBy } from '../../machine/cache-db/note-table';
+import { selectNote, selectNotedBy } from '../../machine/cache-db/note-table';
 import { type ProjectTotals, selectProjectTotals, selectEntryCounts } from '../../machine/cache-db/project-totals';
 import { selectEntriesSince, type CachedEntry } from '../../machine/cache-db/queries';
-import { hasRepliesAfter } from '../../machine/cache-db/reply-queries';
 import { selectReply } from '../../machine/cache-db/reply-table';
 import { preloadDatabase } from '../../machine/database/database';
 import type { Sqlite } from '../../machine/database/sqlite';
@@ -43,6 +44,7 @@ import {
 } from '../../model/entry/notes';
 import { isWrittenBy, type ArrivedEntry } from '../../model/entry/read-mark';
 import { isDocument } from '../../model/entry/stage-notes';
+import type { Recipient } from '../../model/lifecycle/audience';
 import type { VersionName, Lifecycle } from '../../model/lifecycle/lifecycle';
 import { findNewsInEffect } from '../../model/lifecycle/news';
 import { type EntryReference, findUntitledReferences, insertReferenceTitles } from '../../model/lifecycle/references';
@@ -62,7 +64,7 @@ import {
   getShortName,
   type ReceivedView,
 } from '../../reading/view/entry-view';
-import { createProjectCache } from '../cache/project-cache';
+import { createProjectCache, hasNarrowSubscription } from '../cache/project-cache';
 import type { ProgressListener } from '../guides/indexed-guide';
 import { toFileEntry } from '../local-index/indexed-entry';
 import type { ProjectPaths } from '../project/project-directory';
@@ -396,8 +398,9 @@ export class Catalog {
    * @param name any of the entry's versions
    * @returns undefined if this machine has none of them
    */
-  history(name: VersionName): Promise<EntryHistory | undefined> {
-    return this.source.readShared((_, entryReader) => entryReader.readHistory(name));
+  async history(name: VersionName): Promise<EntryHistory | undefined> {
+    const history = await this.source.readShared((_, entryReader) => entryReader.readHistory(name));
+    return history ?? (await this.openUnsubscribed())?.history(name);
   }
 
   feed(query: FeedQuery): Promise<Feed> {
@@ -476,8 +479,12 @@ export class Catalog {
   async loadConversation(entry: EntryView, limit?: number): Promise<Conversation> {
     const name = getFirstVersionName(entry, this.project);
     if (name === undefined) return NO_CONVERSATION;
-    const readConversation = async (): Promise<Conversation | undefined> =>
-      (await this.source.findCache())?.entries.read((sql) => new EntryReader(sql).loadConversation(name, limit));
+    const readConversation = async (): Promise<Conversation | undefined> => {
+      const cache = await this.source.findCache();
+      const conversation = await cache?.entries.read((sql) => new EntryReader(sql).loadConversation(name, limit));
+      if (conversation !== undefined && conversation.notes.length > 0) return conversation;
+      return (await this.openUnsubscribed())?.loadConversation(entry, limit);
+    };
     const warn = onHubError(({ message }) => {
       this.warn(message);
       return undefined;
@@ -493,15 +500,26 @@ export class Catalog {
     });
   }
 
-  /** Lists the entries that have replies for the user. The entry with the newest one comes first. */
-  async listRepliedEntries(query: ReplyQuery): Promise<RepliedEntry[]> {
+  /** Runs {@link selectForYou} on this catalog's entries. `loadForYou` adds those that the subscription leaves out. */
+  async selectForYou(recipient: Omit<Recipient, 'projects'>, query: ForYouQuery): Promise<ForYou | undefined> {
     const cache = await this.source.findCache();
-    if (cache === undefined || cache.connection.client === '') return [];
-    if ((await cache.entries.read((sql) => hasRepliesAfter(sql, query.afterSequence))) !== true) return [];
+    if ((await cache?.entries.read((sql) => mayHaveForYou(sql, recipient, query))) !== true) return undefined;
 
-    const { client, project, hub_id: hubId } = cache.connection;
-    const reader = { client, projects: [project, ...(await listProjectNames(this.options.env, hubId))] };
-    return (await this.source.readShared((_, entryReader) => entryReader.listRepliedEntries(reader, query))) ?? [];
+    const { project = '', hub_id: hubId = '' } = cache?.connection ?? {};
+    const projects = [project, ...(await listProjectNames(this.options.env, hubId))];
+    return this.source.readShared((sql, entryReader) =>
+      selectForYou(sql, entryReader, { ...recipient, projects }, query),
+    );
+  }
+
+  /**
+   * Opens the entries that are for the user, but that the project's subscription leaves out, as they were last fetched.
+   * @returns undefined if the subscription leaves nothing out
+   */
+  async openUnsubscribed(): Promise<Catalog | undefined> {
+    const cache = await this.source.findCache();
+    if (cache === undefined || !hasNarrowSubscription(cache.connection)) return undefined;
+    return new Catalog({ ...this.options, readsUnsubscribed: true });
   }
 
   /** Lists the entries on which the user has a note that they could erase, by the keys of their newest versions. */
@@ -514,15 +532,6 @@ export class Catalog {
   /** Lists the proposals that teammates have made for the project. */
   listOpenProposals(): Promise<ReceivedView[]> {
     return loadOpenProposals(this.source);
-  }
-
-  /** Lists what other users did about the user's flags, newest first. */
-  async listFlagAnswers(): Promise<FlagAnswer[]> {
-    const { client = '' } = (await this.source.findCache())?.connection ?? {};
-    return this.source.listShared(
-      (sql) => selectFlaggedBy(sql, client).length > 0,
-      (entryReader) => entryReader.listFlagAnswers(client),
-    );
   }
 
   /** Lists the project's entries whose newest version is a draft. */
@@ -618,6 +627,7 @@ export type {
   EntryHistory,
   Feed,
   FlagAnswer,
+  MentionedEntry,
   ProgressListener,
   ProjectTotals,
   RelatedEntries,

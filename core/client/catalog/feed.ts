@@ -20,7 +20,6 @@ import type { Sqlite } from '../../machine/database/sqlite';
 import { getPersonName } from '../../model/entry/entry';
 import { type EntryKind, toEntryType } from '../../model/entry/entry-kind';
 import { ENTRY_TYPES } from '../../model/entry/entry-types';
-import { mentionsUser, toMention } from '../../model/entry/mentions';
 import { type ArrivedEntry, getFeedSequence, toArrivedEntry } from '../../model/entry/read-mark';
 import { isRuleEntryId } from '../../model/entry/rule-id';
 import type { Lifecycle } from '../../model/lifecycle/lifecycle';
@@ -37,8 +36,6 @@ export interface FeedQuery {
   readonly excludedProjects?: readonly string[] | undefined;
   /** Selects the rows before they are loaded. */
   readonly isSelected?: ((entry: ArrivedEntry) => boolean) | undefined;
-  /** Selects the entries whose text mentions this client's user. */
-  readonly mentioned?: string | undefined;
   readonly listsImports?: boolean | undefined;
   /** Lists a replaced entry next to its successor. By default, only the successor gets a row. */
   readonly listsReplaced?: boolean | undefined;
@@ -67,13 +64,12 @@ function toArrival({ versions, news }: Lifecycle): ArrivedEntry {
  * Lists the entries that the feed shows at this version's position: the version's entry, and those that it has
  * replaced.
  */
-function listPlacedEntries(source: CachedVersions, row: CachedEntry, mentioned?: string): ArrivedEntry[] {
+function listPlacedEntries(source: CachedVersions, row: CachedEntry): ArrivedEntry[] {
   const versions = source.loadVersions(row);
   if (versions === undefined) return [];
   const lifecycle = source.lifecycles.describe(versions);
   return [lifecycle, ...source.lifecycles.listPredecessors(lifecycle)]
     .filter(({ news, shown, fields }) => news !== undefined || (isRuleEntryId(shown.id) && fields.dormant !== true))
-    .filter(({ shown }) => mentioned === undefined || mentionsUser(shown.content, mentioned))
     .map(toArrival)
     .filter((entry) => getFeedSequence(entry) === row.entry.sequence);
 }
@@ -146,12 +142,11 @@ class FeedScan {
   }
 
   private addArrivals(sql: Sqlite, range: FeedRange): void {
-    const { kinds, since, isSelected, mentioned, limit } = this.query;
+    const { kinds, since, isSelected, limit } = this.query;
     const source = new CachedVersions(sql, { nowMs: Date.now() });
-    const mention = mentioned && toMention(mentioned);
-    for (const row of scanArrivals(sql, { ...range, mention })) {
+    for (const row of scanArrivals(sql, range)) {
       if (this.arrivals.length > limit || Date.parse(row.entry.received_at) < (since?.getTime() ?? 0)) break;
-      for (const entry of listPlacedEntries(source, row, mentioned)) {
+      for (const entry of listPlacedEntries(source, row)) {
         const isWantedKind = kinds === undefined || kinds.includes(entry.kind);
         const isMatch = isWantedKind && (isSelected === undefined || isSelected(entry));
         if (isMatch && !this.isCovered(source, entry)) this.arrivals.push(entry);

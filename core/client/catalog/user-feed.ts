@@ -7,6 +7,7 @@
 
 import { HubError } from '../../base/errors';
 import { selectEntryUpTo, selectKeysAfter } from '../../machine/cache-db/feed-queries';
+import type { ForYou } from '../../machine/cache-db/for-you';
 import type { Env } from '../../machine/files/platform';
 import { MAX_LISTED_BACKLOG } from '../../model/entry/backlog';
 import { ENTRY_TYPES, entryKey } from '../../model/entry/entry';
@@ -22,13 +23,11 @@ import {
   type FeedReader,
   getAnswerKey,
   getFeedSequence,
-  hasReadMentions,
   hasReadPast,
   isAnswerKeyAfter,
-  isAnswerUnread,
+  isMentionRead,
   isNews,
   isOwnShare,
-  listReadAnswers,
   MAX_READ_KEYS,
   mergeReadMarks,
   type ReadMark,
@@ -37,13 +36,15 @@ import { toSafeName } from '../../model/entry/untrusted-text';
 import { getPersonName } from '../../model/protocol/roles';
 import { type EntryQuery, createEntryTest } from '../../reading/view/entry-query';
 import type { ReceivedView } from '../../reading/view/entry-view';
-import { findProjectCache } from '../cache/project-cache';
+import { claimAnnouncements, getMentionStatePath } from '../cache/mention-state';
+import { findProjectCache, hasNarrowSubscription } from '../cache/project-cache';
 import { loadReadMark, updateReadMark } from '../cache/read-marks';
 import type { ProjectPaths } from '../project/project-directory';
 import { hasRuleFiles } from '../rules/has-rule-files';
 import { readConnection } from '../state/connection-file';
-import type { Backlog, CacheSummary, Catalog, FlagAnswer, OpenFlag, RepliedEntry } from './catalog';
+import type { Backlog, CacheSummary, Catalog, FlagAnswer, MentionedEntry, OpenFlag, RepliedEntry } from './catalog';
 import type { FeedQuery, Feed } from './feed';
+import { loadForYou, markMentionsDone, refreshUnsubscribed } from './for-you';
 
 export interface UserFeedQuery
   extends Pick<EntryQuery, 'project' | 'kind'>, Pick<FeedQuery, 'listsImports' | 'listsReplaced'> {
@@ -51,8 +52,6 @@ export interface UserFeedQuery
    * Selects the entries that the hub received since this time, whether or not they were read, instead of unread ones.
    */
   readonly since?: Date | undefined;
-  /** Finding the mentions beyond the limit takes a second scan. */
-  readonly listsMentions?: boolean | undefined;
   readonly limit: number;
 }
 
@@ -61,10 +60,16 @@ export interface UserFeed extends Feed {
   readonly backlogEntries: readonly ReceivedView[];
   readonly isUnread: (entry: ArrivedEntry) => boolean;
   readonly flags: readonly OpenFlag[];
-  /** With `listsMentions`, the unread entries that mention the user, even beyond the limit. Empty for a time range. */
-  readonly mentions: readonly ReceivedView[];
-  /** Whether an entry mentions the user. Without a time range, not if they have read that in an earlier version. */
+  /** Those of the flags that are on entries that the subscription leaves out. */
+  readonly unsubscribedFlags: readonly OpenFlag[];
+  /** The entries with mentions that wait for the user, read or not, even beyond the limit. Empty for a time range. */
+  readonly mentioned: readonly MentionedEntry[];
+  readonly hasMoreMentions: boolean;
+  /** Whether an entry's text mentions the user. Without a time range, only if that mention is open and unread. */
   readonly hasMention: (entry: ReceivedView) => boolean;
+  /** Says why mentions and replies may be missing. */
+  readonly forYouWarning: string | undefined;
+  readonly readMark: ReadMark;
   /** The answers to the user's own flags. */
   readonly answers: readonly FlagAnswer[];
   /** The entries with replies for the user. */
@@ -96,21 +101,18 @@ async function loadFeedReader({ paths, reader: readerProject, options: { env } }
   return { project, client, followedProjects, changedRules: new Set(updates.flatMap(({ ruleKeys }) => ruleKeys)) };
 }
 
-const MAX_MENTIONS = 50;
+/** Limits the entries with mentions, and those with replies. */
+const MAX_FOR_YOU_ENTRIES = 50;
 
-const MAX_REPLIED_ENTRIES = 50;
-
-/** Lists the entries with replies that are for the user, and that they haven't read. */
-function listUnreadReplies(
-  catalog: Catalog,
-  readMark: ReadMark,
-  limit: number,
-  isListed: (entry: ReceivedView) => boolean = () => true,
-): Promise<RepliedEntry[]> {
-  const range = { afterSequence: readMark.upTo, readSequences: listReadAnswers(readMark), since: '' };
-  const isSelected = (entry: ReceivedView, { sequence }: Note): boolean =>
-    isListed(entry) && !hasReadPast(readMark, sequence, entry);
-  return catalog.listRepliedEntries({ ...range, isSelected, limit });
+/** Lists the unread replies, without those that are listed as mentions. */
+export function listOtherReplies({ replied, mentioned }: Pick<ForYou, 'replied' | 'mentioned'>): RepliedEntry[] {
+  const mentionSequences = new Set(mentioned.flatMap(({ mentions }) => mentions.map(({ sequence }) => sequence)));
+  return replied
+    .map(({ entry, replies }) => ({
+      entry,
+      replies: replies.filter(({ sequence }) => !mentionSequences.has(sequence)),
+    }))
+    .filter(({ replies }) => replies.length > 0);
 }
 
 export const isSmallImport = ({ count }: Backlog): boolean => count <= MAX_LISTED_BACKLOG;
@@ -125,7 +127,7 @@ function listKinds({ connection }: CacheSummary, kind?: EntryKind): EntryKind[] 
  * @throws HubError if the connection or the cache is unusable
  */
 export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Promise<UserFeed | undefined> {
-  const { since, project, kind, limit, listsImports, listsReplaced, listsMentions } = query;
+  const { since, project, kind, limit, listsImports, listsReplaced } = query;
   const storedReadMark = await loadReadMark(catalog.reader, catalog.options.env);
   const readMark = storedReadMark ?? EVERYTHING_READ;
   const reader = await loadFeedReader(catalog);
@@ -157,45 +159,37 @@ export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Prom
   const backlogEntries = smallImportEntries.filter((entry) => since !== undefined || !wasRead(entry));
   const room = limit - feed.entries.length;
 
-  const matchesFilter = createEntryTest({ project, kind }, catalog.project);
-  const answers = (await catalog.listFlagAnswers())
-    .filter((answer) => (since === undefined ? isAnswerUnread(answer, readMark) : answer.at >= since.toISOString()))
-    .filter(({ entry }) => matchesFilter(entry));
-
-  const isInFeed = (entry: ReceivedView): boolean => kinds.includes(entry.kind) && matchesFilter(entry);
-  const replyQuery = { afterSequence, readSequences: [], isSelected: isInFeed, limit: MAX_REPLIED_ENTRIES + 1 };
-  const replied = await (since === undefined
-    ? listUnreadReplies(catalog, readMark, replyQuery.limit, isInFeed)
-    : catalog.listRepliedEntries({ ...replyQuery, since: since.toISOString() }));
-
-  const hasMention = (entry: ReceivedView): boolean =>
-    mentionsUser(entry.content, reader.client) && (since !== undefined || !hasReadMentions(readMark, entry));
-  const mentionQuery = {
-    afterSequence,
-    kinds,
-    project,
-    isSelected: (entry: ArrivedEntry): boolean => isSelected(entry) && !hasReadMentions(readMark, entry),
-    mentioned: reader.client,
-    limit: MAX_MENTIONS,
+  // A reply matters even if its entry is a draft that was withdrawn.
+  const matchesFilter = createEntryTest({ project, kind, includesDormant: true }, catalog.project);
+  const forYouWarning = await refreshUnsubscribed(catalog);
+  const forYouQuery = { after: since ?? readMark, isSelected: matchesFilter, limit: MAX_FOR_YOU_ENTRIES + 1 };
+  const { mentioned, replied, answers, names, unsubscribedFlags } = await loadForYou(catalog, forYouQuery);
+  const hasMention = (entry: ReceivedView): boolean => {
+    if (since !== undefined) return mentionsUser(entry.content, names);
+    const { mentions = [] } = mentioned.find((other) => other.entry.sequence === entry.sequence) ?? {};
+    return mentions.some((mention) => mention.note === undefined && !isMentionRead(mention, entry, readMark));
   };
-  const listMentions = async (): Promise<readonly ReceivedView[]> =>
-    feed.hasMore ? (await catalog.feed(mentionQuery)).entries : feed.entries.filter(hasMention).slice(0, MAX_MENTIONS);
-  const mentions = listsMentions === true && since === undefined ? await listMentions() : [];
 
+  const cachedFlags = await catalog.listOpenFlags();
+  const isCached = ({ sequence }: OpenFlag): boolean => cachedFlags.some((flag) => flag.sequence === sequence);
   return {
     ...feed,
-    mentions,
+    mentioned: since === undefined ? mentioned.slice(0, MAX_FOR_YOU_ENTRIES) : [],
+    hasMoreMentions: since === undefined && mentioned.length > MAX_FOR_YOU_ENTRIES,
     hasMention,
+    readMark,
+    forYouWarning,
+    unsubscribedFlags,
     isUnread,
     answers,
-    replied: replied.slice(0, MAX_REPLIED_ENTRIES),
-    hasMoreReplies: replied.length > MAX_REPLIED_ENTRIES,
+    replied: replied.slice(0, MAX_FOR_YOU_ENTRIES),
+    hasMoreReplies: replied.length > MAX_FOR_YOU_ENTRIES,
     lacksNotes: summary.progress?.lacksNotes === true,
     reader,
     hasMore: feed.hasMore || backlogEntries.length > room,
     imports,
     backlogEntries: backlogEntries.slice(0, room),
-    flags: await catalog.listOpenFlags(),
+    flags: [...cachedFlags, ...unsubscribedFlags.filter((flag) => !isCached(flag))],
     lookedAt: storedReadMark?.lookedAt,
     lastSequence: summary.progress?.cursor?.sequence ?? 0,
   };
@@ -242,15 +236,27 @@ export async function markAnswersRead(
 }
 
 /**
- * Marks the answers and replies for the user on one entry as read.
+ * Marks the mentions, answers and replies for the user on one entry as read.
  * @param sequence that of the entry's newest version
  */
 export async function markNotesRead(catalog: Catalog, sequence: number): Promise<void> {
   const { reader: readerProject, options } = catalog;
   const readMark = (await loadReadMark(readerProject, options.env)) ?? EVERYTHING_READ;
-  const answers = (await catalog.listFlagAnswers()).filter(({ entry }) => entry.sequence === sequence);
-  const [replied] = await listUnreadReplies(catalog, readMark, 1, (entry) => entry.sequence === sequence);
-  await markAnswersRead(readerProject, options.env, [...answers, ...(replied?.replies ?? [])]);
+  const isSelected = (entry: ReceivedView): boolean => entry.sequence === sequence;
+  const forYou = await loadForYou(catalog, { after: readMark, isSelected, limit: 1 });
+  await markForYouRead(readerProject, options.env, forYou);
+}
+
+/** Marks mentions, replies and answers as read. The mentions stay under "For you". */
+export async function markForYouRead(readerProject: ProjectPaths, env: Env, forYou: ForYou): Promise<void> {
+  const notes: Pick<Note, 'sequence'>[] = [...forYou.answers, ...forYou.replied.flatMap(({ replies }) => replies)];
+  const entries: ReceivedView[] = [];
+  for (const { entry, mentions } of forYou.mentioned) {
+    notes.push(...mentions.filter(({ note }) => note !== undefined));
+    if (mentions.some(({ note }) => note === undefined)) entries.push(entry);
+  }
+  if (entries.length > 0) await markAsRead(readerProject, env, entries);
+  await markAnswersRead(readerProject, env, notes);
 }
 
 /** Beyond this many keys, a read mark is compacted, which leaves room for the entries that the user opens later. */
@@ -274,21 +280,14 @@ export async function markManyAsRead(catalog: Catalog, entries: readonly Arrived
   const reader = await loadFeedReader(catalog);
   const range = { afterSequence, upToSequence, limit: Infinity, stepSize: SCAN_STEP_SIZE };
   const unread = await catalog.scanFeed({ ...range, isSelected: createUnreadTest(newReadMark, reader) });
-  // Another project's task doesn't count as unread, but it is under "For you" if it mentions the user.
-  const tasks = await catalog.scanFeed({
-    ...range,
-    kinds: ['task'],
-    isSelected: createUnseenTest(newReadMark, reader),
-    mentioned: reader.client,
-  });
-  const answers = (await catalog.listFlagAnswers()).filter((answer) =>
-    isAnswerUnread(answer, { upTo: afterSequence, beyond }),
+  const { mentioned, replied, answers } = await loadForYou(catalog, { after: newReadMark, limit: Infinity });
+  const unreadMentions = mentioned.flatMap(({ entry, mentions }) =>
+    mentions.filter((mention) => !isMentionRead(mention, entry, newReadMark)),
   );
 
-  const oldestUnread = [...unread.entries.slice(-1), ...tasks.entries.slice(-1), ...answers.slice(-1)];
-  const replied = await listUnreadReplies(catalog, { upTo: afterSequence, beyond }, Infinity);
   const oldestReplies = replied.flatMap(({ replies }) => replies.slice(0, 1));
-  const upTo = Math.min(upToSequence, ...[...oldestUnread, ...oldestReplies].map((item) => getFeedSequence(item) - 1));
+  const oldestUnread = [...unread.entries.slice(-1), ...unreadMentions, ...answers.slice(-1), ...oldestReplies];
+  const upTo = Math.min(upToSequence, ...oldestUnread.map((item) => getFeedSequence(item) - 1));
   const isLaterKey = await createLaterKeyTest(readerProject, env, upTo);
   await updateReadMark(readerProject, env, (readMark) => {
     const keptKeys = [...new Set([...readMark.beyond, ...keys])].filter(isLaterKey);
@@ -320,8 +319,11 @@ export async function markVersionRead(readerProject: ProjectPaths, env: Env, seq
 /** Marks everything up to a sequence number as read, which also clears the editor's badge. */
 export async function markReadUpTo(readerProject: ProjectPaths, env: Env, sequence: number): Promise<void> {
   const isLaterKey = await createLaterKeyTest(readerProject, env, sequence);
+  // Other projects trust this position only for what the subscription includes, but replies come from outside it too.
+  const connection = await readConnection(readerProject, env);
+  const keepsAnswers = connection !== undefined && hasNarrowSubscription(connection);
   await updateReadMark(readerProject, env, (readMark) => {
-    const beyond = readMark.beyond.filter(isLaterKey);
+    const beyond = readMark.beyond.filter((key) => isLaterKey(key) || (keepsAnswers && isAnswerKeyAfter(key, 0)));
     return {
       ...mergeReadMarks({ ...readMark, beyond }, { upTo: sequence }),
       lookedAt: new Date().toISOString(),
@@ -354,3 +356,5 @@ const FLAG_ANSWERS: Readonly<Record<FlagAnswer['answer'], string>> = {
 
 export const describeFlagAnswer = ({ flag, answer, client }: Pick<FlagAnswer, 'flag' | 'answer' | 'client'>): string =>
   `You marked it as ${flag}, and ${toSafeName(getPersonName(client)) || 'another user'} ${FLAG_ANSWERS[answer]}.`;
+
+export { claimAnnouncements, getMentionStatePath, loadForYou, markMentionsDone, refreshUnsubscribed };

@@ -22,6 +22,7 @@ import { getDeclaredStage } from '../../model/entry/status';
 import type { UntrustedEntry } from '../../model/entry/untrusted-text';
 import type { EntryReference } from '../../model/lifecycle/references';
 import type { ItemLocation, ProjectItem } from '../share-states/project-item';
+import type { MentioningText } from './mention-notice';
 import type { ShareOutcome, ShareResult } from './queue-and-send';
 
 export type { ShareOutcome };
@@ -326,11 +327,12 @@ export function requireAddedEntry({ steps: [step] }: ChangeResult): AddedItem {
 }
 
 /** Lists the texts that a change has brought to readers. A retirement or a new status only repeats an earlier text. */
-export function listSharedTexts({ steps }: Pick<ChangeResult, 'steps'>): string[] {
-  const texts: string[] = [];
+export function listSharedTexts({ steps }: Pick<ChangeResult, 'steps'>): MentioningText[] {
+  const texts: MentioningText[] = [];
   for (const { version, outcome, contents } of steps) {
     if (version === undefined || outcome?.kind !== 'shared' || outcome.duplicate) continue;
-    if (contents === undefined && getDeclaredStage(version) !== 'obsolete') texts.push(version.content);
+    if (contents === undefined && getDeclaredStage(version) !== 'obsolete')
+      texts.push({ content: version.content, type: version.type });
   }
   return texts;
 }

@@ -29,6 +29,7 @@ import { findRepositoryRoot } from '../../machine/git/repository';
 import { getSharedContent } from '../../model/context-files/parse';
 import type { LeftOutSections } from '../../model/context-files/section-notes';
 import type { EntryName, EntryType, FlagChange } from '../../model/entry/entry';
+import { hasAtSign } from '../../model/entry/mentions';
 import { getDeclaredStage } from '../../model/entry/status';
 import type { EntryReference } from '../../model/lifecycle/references';
 import type { EntryView } from '../../reading/view/entry-view';
@@ -55,7 +56,7 @@ import { assertUnambiguous, editFiles } from './edit-files';
 import type { Identity } from './identify';
 import type { ImportInput, ImportResult } from './import-entries';
 import { type CheckoutOptions, LoadedProject } from './loaded-project';
-import type { MentionNotice } from './mention-notice';
+import type { MentioningText, MentionNotice } from './mention-notice';
 import type { OwnDraft } from './own-drafts';
 import type { DecisionPlace, PlaceHints } from './record-folders';
 import type { SentReply } from './replies';
@@ -472,13 +473,12 @@ export class Checkout {
   /** Lists the users that a text can mention. If the hub doesn't give their names, lists those in the cache. */
   async listUserNames(): Promise<readonly string[]> {
     const { loadUserNames } = await import('./mention-notice');
-    const { names } = await loadUserNames(this.loaded);
-    return names;
+    return loadUserNames(this.loaded);
   }
 
   /** Says whom the texts mention. Call it once they are shared. It asks the hub only if they mention anyone. */
-  async describeMentions(texts: readonly string[]): Promise<MentionNotice> {
-    if (!texts.some((text) => text.includes('@'))) return {};
+  async describeMentions(texts: readonly MentioningText[]): Promise<MentionNotice> {
+    if (!texts.some(({ content }) => hasAtSign(content))) return {};
     const { describeMentions } = await import('./mention-notice');
     return describeMentions(this.loaded, texts);
   }
@@ -673,4 +673,4 @@ function refuseSteps(steps: readonly StepResult[], error: HubError): StepResult[
   });
 }
 
-export type { CheckoutOptions, MentionNotice, OwnDraft, RuleChange, RuleChangeResult, SendOptions };
+export type { CheckoutOptions, MentioningText, MentionNotice, OwnDraft, RuleChange, RuleChangeResult, SendOptions };

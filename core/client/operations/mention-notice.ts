@@ -1,31 +1,33 @@
 /** Finds the users that a text can mention, and tells its writer whom it does. */
 
 import { HubError, onHubError } from '../../base/errors';
+import { groupBy } from '../../base/group-by';
 import { abbreviateList } from '../../base/units';
 import { selectRecentClients } from '../../machine/cache-db/client-queries';
-import { getPersonName } from '../../model/entry/entry';
+import { getWaitMs } from '../../machine/wait-setting';
+import { type EntryName, type EntryType, getPersonName } from '../../model/entry/entry';
 import { listMentions, listNamesOf } from '../../model/entry/mentions';
 import { isPersonName, RESERVED_NAMES } from '../../model/protocol/roles';
 import { findProjectCache } from '../cache/project-cache';
-import { readConnection } from '../state/connection-file';
+import { requireConnection } from '../state/connection-file';
 import { openProjectSession } from '../transport/address-failover';
 import { withSession } from '../transport/hub-session';
 import type { LoadedProject } from './loaded-project';
 
-/** Sentences for the writer. They don't say who will be told, which would reveal other users' read limits. */
+/** A text that was shared, and the entry that it is in or on. */
+export interface MentioningText {
+  readonly content: string;
+  readonly type: EntryType;
+  /** Defaults to the writer's project. */
+  readonly origin?: string | undefined;
+}
+
+/** Sentences for the writer. One with read limits gets none, because the hub doesn't tell them who its users are. */
 export interface MentionNotice {
   /** Such as `Mentions ada and bob.` */
   readonly summary?: string | undefined;
-  /** Names the mentions that match no user, or that couldn't be checked. */
+  /** Names the mentions that reach no user, or that couldn't be checked. */
   readonly warning?: string | undefined;
-}
-
-interface UserNames {
-  readonly names: readonly string[];
-  /** Whether these are all of the hub's users. The cache knows only those who have shared an entry. */
-  readonly isComplete: boolean;
-  /** Set if the hub might have given the names, but didn't respond. */
-  readonly error?: HubError;
 }
 
 /** The text is already shared, so the user shouldn't wait long for the notice. */
@@ -35,13 +37,15 @@ const MAX_LISTED_NAMES = 10;
 const keepUserNames = (names: readonly string[]): string[] =>
   [...new Set(names)].filter((name) => isPersonName(name) && !RESERVED_NAMES.has(name)).sort();
 
-async function requestNames({ paths, options }: LoadedProject): Promise<readonly string[] | undefined> {
+/** @throws HubError `forbidden` for a user with read limits */
+async function requestNames({ paths, options }: LoadedProject, entry?: Omit<EntryName, 'id'>) {
   const { env, signal } = options;
-  const connection = await readConnection(paths, env);
-  if (connection === undefined) return undefined;
-  const opening = openProjectSession({ paths, env }, connection, NAMES_TIMEOUT_MS, signal);
-  const response = await withSession(opening, (session) => session.request({ kind: 'user_names' }, 'user_names'));
-  return response.names;
+  const connection = await requireConnection(paths, env);
+  const opening = openProjectSession({ paths, env }, connection, getWaitMs(env, NAMES_TIMEOUT_MS), signal);
+  const response = await withSession(opening, (session) =>
+    session.request({ kind: 'user_names', entry }, 'user_names'),
+  );
+  return { names: keepUserNames(response.names), withoutAccess: response.without_access ?? [] };
 }
 
 async function readCachedNames({ paths, options }: LoadedProject): Promise<string[]> {
@@ -51,39 +55,69 @@ async function readCachedNames({ paths, options }: LoadedProject): Promise<strin
   return keepUserNames([cache.connection.client, ...clients].map(getPersonName));
 }
 
-export async function loadUserNames(loaded: LoadedProject): Promise<UserNames> {
-  const response = await requestNames(loaded).catch(onHubError((error) => error));
-  if (response !== undefined && !(response instanceof HubError)) {
-    return { names: keepUserNames(response), isComplete: true };
+/** Lists the hub's users, or else those that the cache knows because they have shared an entry. */
+export function loadUserNames(loaded: LoadedProject): Promise<readonly string[]> {
+  return requestNames(loaded)
+    .then(({ names }) => names)
+    .catch(onHubError(() => readCachedNames(loaded)))
+    .catch(onHubError(() => []));
+}
+
+const formatNames = (names: Iterable<string>, prefix = ''): string =>
+  new Intl.ListFormat('en-GB').format(
+    abbreviateList(
+      [...names].map((name) => prefix + name),
+      MAX_LISTED_NAMES,
+      '',
+    ),
+  );
+
+interface Outcome {
+  readonly notified: Set<string>;
+  readonly withoutAccess: Set<string>;
+  /** The names after an `@` that are no user's. */
+  readonly unmatched: Set<string>;
+}
+
+function toNotice({ notified, withoutAccess, unmatched }: Outcome): MentionNotice {
+  const warnings: string[] = [];
+  if (withoutAccess.size > 0) {
+    const verb = withoutAccess.size === 1 ? "wasn't" : "weren't";
+    warnings.push(`${formatNames(withoutAccess)} ${verb} notified, because their read limits exclude the entry.`);
   }
-
-  const names = await readCachedNames(loaded).catch(onHubError(() => []));
-  // A hub denies the names to a user with read limits.
-  const isExpected = response === undefined || response.code === 'forbidden';
-  return isExpected ? { names, isComplete: false } : { names, isComplete: false, error: response };
-}
-
-const formatNames = (names: readonly string[]): string =>
-  new Intl.ListFormat('en-GB').format(abbreviateList(names, MAX_LISTED_NAMES, ''));
-
-function describeUnmatched(mentions: readonly string[], users: UserNames): string | undefined {
-  if (mentions.length === 0) return undefined;
-  const list = formatNames(mentions.map((name) => `@${name}`));
-  if (users.error !== undefined) return `Couldn't check ${list}. ${users.error.problem}`;
-  if (!users.isComplete) return undefined;
-  return `${list} ${mentions.length === 1 ? 'matches' : 'match'} no user on this hub.`;
-}
-
-export async function describeMentions(loaded: LoadedProject, texts: readonly string[]): Promise<MentionNotice> {
-  const mentions = new Set(texts.flatMap((text) => listMentions(text)));
-  if (mentions.size === 0) return {};
-
-  const users = await loadUserNames(loaded);
-  const mentionedUsers = users.names.filter((user) => listNamesOf(user).some((name) => mentions.has(name)));
-  const knownNames = new Set(mentionedUsers.flatMap(listNamesOf));
-  const unmatched = [...mentions].filter((name) => !knownNames.has(name));
+  if (unmatched.size > 0)
+    warnings.push(`${formatNames(unmatched, '@')} ${unmatched.size === 1 ? 'matches' : 'match'} no user on this hub.`);
   return {
-    summary: mentionedUsers.length === 0 ? undefined : `Mentions ${formatNames(mentionedUsers)}.`,
-    warning: describeUnmatched(unmatched, users),
+    summary: notified.size === 0 ? undefined : `Mentions ${formatNames([...notified].sort())}.`,
+    warning: warnings.length === 0 ? undefined : warnings.join(' '),
   };
+}
+
+export async function describeMentions(
+  loaded: LoadedProject,
+  texts: readonly MentioningText[],
+): Promise<MentionNotice> {
+  const outcome: Outcome = { notified: new Set(), withoutAccess: new Set(), unmatched: new Set() };
+  // Read limits name only projects and types, so one request covers all such texts.
+  for (const group of groupBy(texts, ({ origin, type }) => `${origin}/${type}`).values()) {
+    const mentions = new Set(group.flatMap(({ content }) => listMentions(content)));
+    const [first] = group;
+    if (first === undefined || mentions.size === 0) continue;
+
+    const entry = { origin: first.origin ?? loaded.project, type: first.type };
+    const users = await requestNames(loaded, entry).catch(onHubError((error) => error));
+    if (users instanceof HubError)
+      return users.code === 'forbidden'
+        ? {}
+        : { warning: `Couldn't check ${formatNames(mentions, '@')}. ${users.problem}` };
+
+    const isUser = (name: string): boolean => users.names.includes(name);
+    for (const mention of mentions) {
+      const matches = users.names.filter((user) => listNamesOf(user, isUser).includes(mention));
+      if (matches.length === 0) outcome.unmatched.add(mention);
+      for (const user of matches)
+        (users.withoutAccess.includes(user) ? outcome.withoutAccess : outcome.notified).add(user);
+    }
+  }
+  return toNotice(outcome);
 }

@@ -22,6 +22,7 @@ import {
   fromWireError,
   type Hello,
   type MarkReport,
+  type MentionState,
   parseServerMessage,
   PROTOCOL_VERSION,
   type PublishResult,
@@ -62,7 +63,7 @@ type WithoutRequestNumber<R> = R extends Request ? Omit<R, 'request'> : never;
 export type RequestBody = WithoutRequestNumber<Request>;
 type BodyOf<K extends Request['kind']> = Omit<Extract<Request, { kind: K }>, 'kind' | 'request'>;
 type ResponseOf<K extends HubResponse['kind']> = Extract<HubResponse, { kind: K }>;
-type WatchField = 'watch_leader' | 'watch_archived' | 'watch_held' | 'watch_guides';
+type WatchField = 'watch_leader' | 'watch_archived' | 'watch_held' | 'watch_guides' | 'watch_mentions';
 type Watches = Partial<Record<WatchField, boolean>>;
 export type FeedFilter = Omit<BodyOf<'listen'>, 'cursor' | WatchField>;
 
@@ -173,6 +174,8 @@ export class HubSession {
   onMirrorLabels: ((changes: MirrorLabels) => Promise<void>) | undefined;
   /** Called like `onMirrorLabels`, when the hub starts to offer guides. */
   onGuides: ((machine: string) => Promise<void>) | undefined;
+  /** Called like `onMirrorLabels`, when the user is done with a mention, or another user takes their first name. */
+  onMentionState: ((state: MentionState) => Promise<void>) | undefined;
   private receivedHello: Hello | undefined;
   private onHello: (hello: Hello) => void = () => undefined;
   private readonly pendingRequests = new Map<number | null, PendingRequest>();
@@ -275,6 +278,8 @@ export class HubSession {
         return this.onMirrorLabels?.({ held: message.held });
       case 'guide_search':
         return this.onGuides?.(message.machine);
+      case 'mention_state':
+        return this.onMentionState?.(message);
       case 'going_away':
         this.suggestedAddresses = message.addresses;
         this.closeReason ??= new HubError('going_away', escapeLine(message.message));
@@ -370,6 +375,7 @@ export class HubSession {
       watches.watch_held = true;
     }
     if (this.onGuides !== undefined) watches.watch_guides = true;
+    if (this.onMentionState !== undefined) watches.watch_mentions = true;
     const response = await this.request({ kind: 'listen', ...filter, cursor, ...watches }, 'listening');
     return response.head;
   }

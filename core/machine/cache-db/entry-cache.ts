@@ -462,6 +462,19 @@ export class EntryCache {
     });
   }
 
+  /** Replaces everything with a selection from the hub's log, in one step, so that no reader finds the cache empty. */
+  replaceAll({ entries, marks, cursor }: Omit<ReceivedBatch, 'afterSequence'>): Promise<void> {
+    return this.write((sql) => {
+      sql.exec(CLEAR_STATEMENTS);
+      insertEntries(sql, entries, this.options);
+      for (const mark of marks) {
+        applyMark(sql, mark);
+        applyToNotes(sql, mark);
+      }
+      saveProgress(sql, createProgress({ cursor }));
+    });
+  }
+
   /** Backfills entries from before the cursor. */
   backfill(entries: readonly StoredEntry[]): Promise<void> {
     return this.write((sql) => addUnlessRetracted(sql, entries, this.options));

@@ -23,7 +23,6 @@ import {
 } from '../../model/lifecycle/lifecycle';
 import { type NoteAnswer, NoteThread } from '../../model/lifecycle/note-thread';
 import { findReplacedReferences } from '../../model/lifecycle/references';
-import type { ReplyReader } from '../../model/lifecycle/reply-audience';
 import { buildVersionHistory, type VersionHistory } from '../../model/lifecycle/version-history';
 import type { EntryFlags } from '../../model/sync/entry-flags';
 import {
@@ -43,7 +42,7 @@ import { selectVersion } from './feed-queries';
 import { createPrematurityTest, selectFlags } from './flag-queries';
 import { selectFlaggedBy, selectNotes } from './note-table';
 import type { CachedEntry } from './queries';
-import { hasRepliesAfter, ReplyQueries, type ReplyRange } from './reply-queries';
+import { hasRepliesAfter, ReplyQueries } from './reply-queries';
 import { type CheckoutEntries, CachedVersions } from './version-source';
 
 /** What a checkout adds to the cache. */
@@ -80,20 +79,6 @@ export interface EntryHistory extends Pick<Lifecycle, 'shown' | 'versions'> {
 export interface FlagAnswer extends NoteAnswer {
   /** The entry's newest version. */
   readonly entry: ReceivedView;
-}
-
-/** An entry with the replies on it that a user is told of. */
-export interface RepliedEntry {
-  /** The entry's newest version. */
-  readonly entry: ReceivedView;
-  /** Oldest first, and never empty. */
-  readonly replies: readonly Note[];
-}
-
-export interface ReplyQuery extends ReplyRange {
-  readonly isSelected: (entry: ReceivedView, reply: Note) => boolean;
-  /** The maximum number of entries. */
-  readonly limit: number;
 }
 
 const NO_IDS: ReadonlySet<unknown> = new Set();
@@ -263,20 +248,6 @@ export class EntryReader {
     if (versions === undefined) return NO_CONVERSATION;
     const replies = this.getReplyQueries()?.listNewest(versions, limit) ?? NO_CONVERSATION.replies;
     return buildConversation(this.listNotes(name), replies, limit);
-  }
-
-  /** Lists the entries that have replies for a user. The entry with the newest one comes first. */
-  listRepliedEntries(reader: ReplyReader, query: ReplyQuery): RepliedEntry[] {
-    const { isSelected, limit } = query;
-    const repliedEntries: RepliedEntry[] = [];
-    for (const { versions, replies } of this.getReplyQueries()?.scanFor(reader, query) ?? []) {
-      const [entry] = this.describeNewest([versions]);
-      if (entry === undefined) continue;
-      const selectedReplies = replies.filter((reply) => isSelected(entry, reply));
-      if (selectedReplies.length > 0) repliedEntries.push({ entry, replies: selectedReplies });
-      if (repliedEntries.length === limit) break;
-    }
-    return repliedEntries;
   }
 
   /** Lists what other users did about a person's flags, newest first. */

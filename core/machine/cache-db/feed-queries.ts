@@ -19,8 +19,6 @@ export interface FeedRange {
   readonly types: readonly EntryType[];
   readonly origin?: string | undefined;
   readonly excludedOrigins?: readonly string[];
-  /** Limits the range to versions whose content may have this mention, such as `@ada`, in any letter case. */
-  readonly mention?: string | undefined;
 }
 
 /** Returns the sequence number of the last version up to a position that may have brought news, or 0. */
@@ -31,16 +29,13 @@ export function selectLastArrival(sql: Sqlite, upToSequence: number): number {
 
 /** Yields the versions that may have brought news, newest first. Reads only as many pages as the caller consumes. */
 export function* scanArrivals(sql: Sqlite, range: FeedRange): Generator<CachedEntry> {
-  const { afterSequence, upToSequence, types, origin, excludedOrigins = [], mention } = range;
-  const index = mention === undefined ? 'arrivals' : 'mentioning';
+  const { afterSequence, upToSequence, types, origin, excludedOrigins = [] } = range;
   // An entry may replace one of another type.
-  const query = `select ${CACHED_ENTRY_COLUMNS} ${fromIndex(index)} and sequence > ? and sequence < ?
+  const query = `select ${CACHED_ENTRY_COLUMNS} ${fromIndex('arrivals')} and sequence > ? and sequence < ?
     and origin = coalesce(?, origin) and origin not in (select value from json_each(?))
     and (type in (select value from json_each(?)) or instr(line, '${REPLACES_MARKER}'))
-    and (?6 is null or json_extract(line, '$.content') like ?6)
     order by sequence desc limit ${PAGE_SIZE}`;
-  const pattern = mention === undefined ? null : `%${mention}%`;
-  const filterValues = [origin ?? null, JSON.stringify(excludedOrigins), JSON.stringify(types), pattern];
+  const filterValues = [origin ?? null, JSON.stringify(excludedOrigins), JSON.stringify(types)];
   for (let beforeSequence = upToSequence + 1; ;) {
     const page = sql.all(query, afterSequence, beforeSequence, ...filterValues).map(toCachedEntry);
     yield* page;

@@ -5,6 +5,7 @@ import { toStanding } from '../../model/entry/standing';
 import { getDeclaredStage } from '../../model/entry/status';
 import type { Sqlite } from '../database/sqlite';
 import { buildIndexText } from './full-text-index';
+import { insertMentions } from './mention-table';
 import { parseStoredEntry } from './stored-line';
 import { insertTermCounts } from './term-counts';
 
@@ -30,6 +31,8 @@ export function addToIndex(sql: Sqlite, entry: StoredEntry, options: IndexOption
   sql.run(statement, entry.sequence, ...buildIndexText(entry));
   sql.run(UPDATE_TOTALS, 1, entry.content.length);
   if (options.storesTermCounts) insertTermCounts(sql, entry);
+  const { sequence, origin, id: versionId, received_at: at } = entry;
+  insertMentions(sql, { sequence, origin, versionId, at }, entry.content);
 }
 
 /** The full-text index doesn't store a row's text, so it needs the same terms again in order to erase them. */

@@ -11,6 +11,7 @@ import { getNoteText } from '../../model/sync/entry-flags';
 import type { SequencedMark } from '../../model/sync/validate-incoming';
 import type { SqlRow, Sqlite } from '../database/sqlite';
 import { eraseFlagReason } from './flag-queries';
+import { deleteMentions, insertMentions } from './mention-table';
 import { deleteReplies, deleteVersionReplies, storeReply } from './reply-table';
 
 export interface CachedNote extends StoredNote {
@@ -27,6 +28,9 @@ export function insertNotes(sql: Sqlite, notes: readonly CachedNote[]): void {
   for (const { sequence, id, origin, versionId, type, kind, client, at, text } of notes) {
     const values = [sequence, id, origin, versionId, type, kind, client, getPersonName(client), at, text];
     sql.run('insert or replace into notes values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)', ...values);
+    // An erasure replaces the row, which fires no trigger.
+    deleteMentions(sql, sequence);
+    insertMentions(sql, { sequence, origin, versionId, at }, text);
   }
 }
 

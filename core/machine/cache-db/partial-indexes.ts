@@ -8,10 +8,6 @@ import { ARRIVAL_CONDITION, IMPORT_CONDITION, IMPORT_KEY, RECEIVED_TIME } from '
  */
 const INDEXES = {
   arrivals: { columns: 'sequence, origin, type', condition: ARRIVAL_CONDITION },
-  mentioning: {
-    columns: 'sequence',
-    condition: `${ARRIVAL_CONDITION} and instr(json_extract(line, '$.content'), '@')`,
-  },
   imports: { columns: `newest, ${IMPORT_KEY}, written, sequence, type, ${RECEIVED_TIME}`, condition: IMPORT_CONDITION },
   drafted: { columns: 'origin', condition: `instr(line, '"draft":')` },
   proposed: { columns: 'origin', condition: `standing = 'proposed'` },

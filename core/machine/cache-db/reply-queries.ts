@@ -1,15 +1,13 @@
 /** Reads replies from the cache: those on an entry, and those that a user is told of. */
 
 import { getPersonName, type ReplyFormat, REPOSITORY_CLIENT_PREFIX } from '../../model/entry/entry';
-import { toMention } from '../../model/entry/mentions';
-import type { EntryNotes, Note } from '../../model/entry/notes';
+import { type EntryNotes, isNoteBy, type Note } from '../../model/entry/notes';
+import { isReplyFor, type Recipient } from '../../model/lifecycle/audience';
 import type { VersionName, Versions } from '../../model/lifecycle/lifecycle';
-import { isReplyFor, type ReplyReader } from '../../model/lifecycle/reply-audience';
 import type { NewerReplies } from '../../reading/search/rank';
 import type { Sqlite, SqlValue } from '../database/sqlite';
 import { selectNotes } from './note-table';
 import { IN_LIST } from './reply-table';
-import { MENTIONING_CONDITION } from './schema';
 import type { CachedVersions } from './version-source';
 
 /** Selects replies by their position in the log, or by their time. */
@@ -61,10 +59,32 @@ export class ReplyQueries {
     return newest && { count, newest };
   }
 
-  /** Lists the entries that have replies for a user, with those replies. The entry with the newest one comes first. */
-  *scanFor(reader: ReplyReader, range: ReplyRange): Generator<{ versions: Versions; replies: readonly Note[] }> {
+  /** Lists those of an entry's replies that are at these positions, oldest first. */
+  listAt(versions: Versions, sequences: readonly number[]): Note[] {
+    return this.select(
+      `${ON_ENTRY} and sequence ${IN_LIST}`,
+      ...this.toEntryValues(versions),
+      JSON.stringify(sequences),
+    );
+  }
+
+  /** Returns the position of a user's last reply on an entry, or 0. */
+  findLastBy(versions: Versions, client: string): number {
+    const query = `select max(sequence) last from replies where ${ON_ENTRY} and person = ?`;
+    return Number(this.sql.all(query, ...this.toEntryValues(versions), getPersonName(client))[0]?.['last'] ?? 0);
+  }
+
+  /**
+   * Lists the entries that have replies for a user, with those replies. The entry with the newest one comes first.
+   * @param mentioning the positions of the replies that mention the user
+   */
+  *scanFor(
+    reader: Recipient,
+    range: ReplyRange,
+    mentioning: ReadonlySet<number>,
+  ): Generator<{ versions: Versions; replies: readonly Note[] }> {
     const scannedEntries = new Set<Versions>();
-    for (const name of this.listCandidates(reader, range)) {
+    for (const name of this.listCandidates(reader, range, mentioning)) {
       const versions = this.source.findVersions(name);
       if (versions === undefined || scannedEntries.has(versions)) continue;
       scannedEntries.add(versions);
@@ -76,7 +96,8 @@ export class ReplyQueries {
         ...this.toEntryValues(versions),
         ...toRangeValues(range),
       );
-      const replies = inRange.filter((reply) => isReplyFor(reply, involvement, reader));
+      const isMention = (reply: Note): boolean => mentioning.has(reply.sequence) && !isNoteBy(reply, reader.client);
+      const replies = inRange.filter((reply) => isMention(reply) || isReplyFor(reply, involvement, reader));
       if (replies.length > 0) yield { versions, replies };
     }
   }
@@ -101,7 +122,11 @@ export class ReplyQueries {
    * Lists the versions that may have replies for a user. Loading an entry is slow, so this leaves out each entry that
    * has only one version, and nothing to do with the user.
    */
-  private listCandidates({ client, projects }: ReplyReader, range: ReplyRange): VersionName[] {
+  private listCandidates(
+    { client, projects }: Recipient,
+    range: ReplyRange,
+    mentioning: ReadonlySet<number>,
+  ): VersionName[] {
     const person = getPersonName(client);
     const query = `with replied as (
         select origin, version_id, max(iif(person != ? and ${IN_RANGE}, sequence, 0)) last, max(person = ?) has_replied
@@ -110,17 +135,16 @@ export class ReplyQueries {
       where has_replied or id is null or newest is not null or supersedes is not null
         or instr(line, ?) or (replied.origin ${IN_LIST} and instr(line, ?))
         or version_id in (select version_id from notes where person = ?)
-        or version_id in (select version_id from replies indexed by mentioning_replies
-          where ${MENTIONING_CONDITION} and sequence > ? and instr(lower(text), ?))
+        or version_id in (select version_id from replies where sequence ${IN_LIST})
       order by last desc`;
     const replyValues = [person, ...toRangeValues(range), person];
     const authorValues = [`"client":"${person}`, JSON.stringify(projects), `"client":"${REPOSITORY_CLIENT_PREFIX}`];
-    const rows = this.sql.all(query, ...replyValues, ...authorValues, person, range.afterSequence, toMention(client));
+    const rows = this.sql.all(query, ...replyValues, ...authorValues, person, JSON.stringify([...mentioning]));
     return rows.map((row) => ({ origin: String(row['origin']), id: String(row['version_id']) }));
   }
 
   /** Finds the position of a user's first reply or flag on an entry. */
-  private findFirstNote(versions: Versions, { client }: ReplyReader): number | undefined {
+  private findFirstNote(versions: Versions, { client }: Recipient): number | undefined {
     const person = getPersonName(client);
     const query = `select sequence from replies where ${ON_ENTRY} and person = ? order by sequence limit 1`;
     const sequences = this.sql

@@ -6,6 +6,7 @@ import type { Note } from '../../model/entry/notes';
 import type { SequencedMark } from '../../model/sync/validate-incoming';
 import type { SqlRow, Sqlite } from '../database/sqlite';
 import { extractTerms } from './full-text-index';
+import { insertMentions } from './mention-table';
 
 export interface CachedReply extends Pick<Note, 'sequence' | 'client' | 'at' | 'text' | 'format'> {
   /** The ID of its line in the log. */
@@ -22,6 +23,7 @@ function insertReply(sql: Sqlite, reply: CachedReply): void {
   const values = [sequence, id, origin, versionId, type, client, getPersonName(client), at, text, format];
   sql.run('insert or replace into replies values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)', ...values);
   sql.run('insert or replace into reply_words (rowid, terms) values (?, ?)', sequence, extractTerms(text));
+  insertMentions(sql, reply, text);
 }
 
 export function insertReplies(sql: Sqlite, replies: readonly CachedReply[]): void {

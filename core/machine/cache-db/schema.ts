@@ -7,6 +7,7 @@
  * - `words` is the full-text index. `telling` has the terms of the primary text, such as the title, `rest` those of the
  *   body, and `labels` the entry's project and type.
  * - `reply_words` is the replies' full-text index. It stores its terms, so that a trigger can erase them with the reply.
+ * - `mentions` has the names that each version and note mentions.
  * - `unindexed` lists the entries that an upgrade has yet to index.
  * - `flags` has each version's flag as JSON, and `flag_positions` where in the log it was last set or cleared.
  * - `state` has one row, with the sync's progress as JSON.
@@ -15,6 +16,7 @@
 
 import { REPLACES_MARKER } from '../../model/fields/markers';
 import type { Schema } from '../database/database';
+import { insertNoteMentions, MENTION_STATEMENTS } from './mention-table';
 import { PARTIAL_INDEX_STATEMENTS } from './partial-indexes';
 import { insertReplies, selectAllReplies } from './reply-table';
 import { COUNT_STATEMENTS } from './stored-counts';
@@ -38,9 +40,6 @@ export const CLEAR_STATEMENTS = `
  * contains this exact condition.
  */
 export const REPLACING_CONDITION = `(newest is not null or instr(line, '${REPLACES_MARKER}'))`;
-
-/** Matches the replies that may mention a user. Like {@link REPLACING_CONDITION}, a query must repeat it exactly. */
-export const MENTIONING_CONDITION = "instr(text, '@')";
 
 /** An upgrade runs these too, and keeps the tables and indexes that have `if not exists`. */
 const STATEMENTS = `
@@ -97,7 +96,7 @@ const STATEMENTS = `
     format text
   );
   create index if not exists replies_by_version on replies (origin, version_id, type, person);
-  create index if not exists mentioning_replies on replies (sequence) where ${MENTIONING_CONDITION};
+  ${MENTION_STATEMENTS}
 
   create table if not exists state (value text not null);
   create table if not exists taken_back (origin text not null, at text not null, ids text not null);
@@ -118,6 +117,7 @@ export const CACHE_SCHEMA: Schema = {
   statements: STATEMENTS,
   upgrade(sql, version) {
     rebuildCache(sql, version, STATEMENTS);
+    insertNoteMentions(sql);
     // Storing the replies again indexes them.
     insertReplies(sql, selectAllReplies(sql));
   },

@@ -2,28 +2,51 @@
 
 import { scanBlocks } from '../../base/blocks';
 import { blankFencedCode } from '../../base/code-fence';
+import { lazy } from '../../base/lazy';
 import { findCodeSpans } from '../fields/code-spans';
 import { blankSpans, findLiteralText } from '../fields/literal-text';
 import { getRecordBody } from '../fields/record-content';
-import { getPersonName } from './entry';
 
 const NAME_SEPARATOR = /[._-]/;
 
 const getFirstName = (user: string): string => user.split(NAME_SEPARATOR)[0] ?? user;
 
-/** Returns the shortest mention of a client's user, with which the longer one starts: `@ada` for `ada-king@laptop`. */
-export const toMention = (client: string): string => `@${getFirstName(getPersonName(client))}`;
+/**
+ * Lists the names that mention a user after an `@`: the whole name, and its first part unless that is another user's
+ * whole name.
+ */
+export function listNamesOf(user: string, isUser: (name: string) => boolean): string[] {
+  const firstName = getFirstName(user);
+  return firstName === user || isUser(firstName) ? [user] : [user, firstName];
+}
 
-/** Lists the names that mention a user after an `@`: the whole name, and its first part. */
-export const listNamesOf = (user: string): string[] => [user, getFirstName(user)];
+/** Matches `@`, and the wide forms of it that East Asian keyboards type. */
+const AT_SIGN = /[@\uFF20\uFE6B]/;
+
+export const hasAtSign = (text: string): boolean => AT_SIGN.test(text);
+
+/** Spells text the way user names are spelled: in lowercase, without accents, and without wide forms. */
+const foldLetters = (text: string): string =>
+  text
+    .replaceAll(/[\uFE6B\uFF10-\uFF19\uFF20-\uFF3A\uFF41-\uFF5A]+/g, (wideText) => wideText.normalize('NFKC'))
+    .toLowerCase()
+    .normalize('NFD')
+    .replaceAll(/([a-z])[\u0300-\u036F]+/g, '$1')
+    .normalize('NFC');
+
+const LATIN = String.raw`a-z0-9\u00DF-\u024F`;
 
 /**
- * Matches a whole name in lowercase text, because Unicode classes that ignore case are slow to compile.
- * An email address has a word before it, a URL has a slash or an equals sign, and a package name
- * or a team continues after a slash. Two mentions may be joined, as in `@ada/@bob`.
+ * Matches a whole name in folded text. An email address has a word before it, a URL has a slash or an equals sign, and
+ * a package name or a team continues after a slash. Two mentions may be joined, as in `@ada/@bob`. A name in another
+ * script is no user's, but its writer needs a warning. Unicode classes are slow to compile, so that waits for a text.
  */
-const MENTION =
-  /(?<![a-z0-9.+%=@\\-]|[a-z0-9]_)@([a-z0-9](?:[a-z0-9._-]{0,98}[a-z0-9])?)(?![._-]{0,9}[a-z0-9\u00C0-\u024F]|@|\/[^\s@])/g;
+const getMentionPattern = lazy(() => {
+  const latinName = String.raw`[${LATIN}](?:[${LATIN}._-]{0,98}[${LATIN}])?(?![._-]{0,9}[${LATIN}])`;
+  const otherName = String.raw`(?![${LATIN}])[\p{L}\p{M}]{1,100}(?![\p{L}\p{M}])`;
+  const start = String.raw`(?<![${LATIN}.+%=@\\-]|[${LATIN}]_)@`;
+  return new RegExp(String.raw`${start}(${latinName}|${otherName})(?!@|/[^\s@])`, 'gu');
+});
 /**
  * Matches text in which an `@` isn't a mention: a URL, a link's destination, or a path such as `node_modules/@types`.
  */
@@ -36,53 +59,47 @@ function listProseBlocks(text: string): string[] {
     .map(({ start, end }) => visibleText.slice(start, end));
 }
 
-/**
- * Lists the names that a text mentions outside code, comments, addresses and package names, in lowercase.
- * @param prefix skips the paragraphs without it, which is faster
- */
-export function listMentions(content: string, prefix = '@'): string[] {
-  const hasPrefix = (text: string): boolean => text.includes('@') && text.toLowerCase().includes(prefix);
-  if (!hasPrefix(content)) return [];
+/** Lists the names that a text mentions outside code, comments, addresses and package names, in their folded form. */
+export function listMentions(content: string): string[] {
+  if (!hasAtSign(content)) return [];
 
   const text = getRecordBody(content) ?? content;
   const names = new Set<string>();
-  for (const block of listProseBlocks(text).filter(hasPrefix)) {
-    const prose = blankSpans(block, findCodeSpans(block)).toLowerCase().replaceAll(ADDRESS, ' ');
-    for (const [, name = ''] of prose.matchAll(MENTION)) names.add(name);
+  for (const block of new Set(listProseBlocks(text).filter(hasAtSign))) {
+    const prose = foldLetters(blankSpans(block, findCodeSpans(block))).replaceAll(ADDRESS, ' ');
+    for (const [, name = ''] of prose.matchAll(getMentionPattern())) names.add(name);
   }
   return [...names];
 }
 
-/** Whether an entry or a reply mentions a client's user. */
-export function mentionsUser(content: string, client: string): boolean {
-  if (client === '') return false;
-  const names = listNamesOf(getPersonName(client));
-  return listMentions(content, toMention(client)).some((name) => names.includes(name));
-}
+/** @param names those that mean the user. See {@link listNamesOf}. */
+export const mentionsUser = (content: string, names: readonly string[]): boolean =>
+  listMentions(content).some((name) => names.includes(name));
 
 /** Lists the paragraphs that may have a mention, in a form that rewrapping them doesn't change. */
 export const listMentioningParagraphs = (content: string): string[] =>
   (getRecordBody(content) ?? content)
     .split(/\n[ \t]*\n/)
-    .filter((paragraph) => paragraph.includes('@'))
+    .filter(hasAtSign)
     .map((paragraph) => paragraph.replaceAll(/\s+/g, ' ').trim());
 
-/** Finds the first line below an entry's title that mentions a client's user. */
-export function findMentionLine(content: string, client: string): string | undefined {
+/** Finds the first line below an entry's title that mentions one of these names. */
+export function findMentionLine(content: string, names: readonly string[]): string | undefined {
   const body = getRecordBody(content);
   const lines = blankFencedCode(body ?? content)
     .split('\n')
     .slice(body === undefined ? 1 : 0);
-  return lines.find((line) => mentionsUser(line, client));
+  return lines.find((line) => mentionsUser(line, names));
 }
 
 /**
  * Finds the mention that is being typed at the end of a line.
- * @returns what follows its `@` so far, in lowercase
+ * @returns what follows its `@` so far, in its folded form
  */
-export function findTypedMention(line: string): string | undefined {
+export function findTypedMention(typedLine: string): string | undefined {
+  const line = foldLetters(typedLine);
   const start = line.lastIndexOf('@');
-  const typed = line.slice(start + 1).toLowerCase();
+  const typed = line.slice(start + 1);
   if (start === -1 || !/^[a-z0-9._-]*$/.test(typed)) return undefined;
 
   // Let the reader of mentions judge the place, with a name that no one has. It can't see an unclosed code span.

@@ -143,14 +143,6 @@ export function createUnreadTest(mark: ReadMark, reader: FeedReader): (entry: Ar
   return (entry) => isUnseen(entry) && (entry.kind !== 'task' || entry.origin === reader.project);
 }
 
-/** Whether the user has read an entry's mentions in an earlier version. The news itself may still be unread. */
-export function hasReadMentions(mark: ReadMark, entry: ArrivedEntry): boolean {
-  return (entry.news?.mentionedIn ?? []).some(
-    ({ id, sequence }) =>
-      hasReadPast(mark, sequence, entry) || mark.beyond.includes(entryKey({ origin: entry.origin, id })),
-  );
-}
-
 /** Sets an answer's key apart from the keys of entries. No entry's key has a space. */
 const ANSWER_KEY_PREFIX = 'answer ';
 
@@ -168,3 +160,19 @@ export const isAnswerUnread = (
   answer: { readonly sequence: number; readonly entry?: EntryPlace },
   mark: ReadMark,
 ): boolean => !hasReadPast(mark, answer.sequence, answer.entry) && !mark.beyond.includes(getAnswerKey(answer));
+
+/**
+ * Whether the user has read a mention. One in an entry's text may have been read in an earlier version, while the
+ * entry's news is still unread.
+ */
+export function isMentionRead(
+  mention: { readonly sequence: number; readonly note?: object },
+  entry: ArrivedEntry,
+  mark: ReadMark,
+): boolean {
+  if (mention.note !== undefined) return !isAnswerUnread({ sequence: mention.sequence, entry }, mark);
+  if (hasReadPast(mark, mention.sequence, entry)) return true;
+  const { ids = [], mentionedIn = [] } = entry.news ?? {};
+  const versionIds = [...ids, ...mentionedIn.map(({ id }) => id)];
+  return versionIds.some((id) => mark.beyond.includes(entryKey({ origin: entry.origin, id })));
+}

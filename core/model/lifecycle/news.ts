@@ -5,7 +5,7 @@
 
 import { isBacklog, isRepeat } from '../entry/backlog';
 import type { StoredEntry } from '../entry/entry';
-import { listMentioningParagraphs } from '../entry/mentions';
+import { hasAtSign, listMentioningParagraphs } from '../entry/mentions';
 import type { News } from '../entry/read-mark';
 import { ACCEPT_TOOL } from '../entry/stage';
 import { getDeclaredStage } from '../entry/status';
@@ -61,7 +61,7 @@ function isAcceptance(versions: Versions, version: Version): boolean {
 
 /** Lists the versions before a position in the log that showed readers every mention in the current text. */
 function listEarlierMentions({ versions, shown }: NewsFacts, position: number): Version[] {
-  if (versions.length === 1 || !shown.content.includes('@')) return [];
+  if (versions.length === 1 || !hasAtSign(shown.content)) return [];
   const paragraphs = listMentioningParagraphs(shown.content);
   const firstInEffect = versions.find(({ meta }) => meta?.draft === undefined)?.sequence ?? Infinity;
 

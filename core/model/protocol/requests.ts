@@ -14,7 +14,7 @@ import { nameCheckSchema, repositoryIdentitySchema } from './repository-identity
 import { linkSchema } from './repository-link';
 import { envelopeFields, type DeepReadonly, UNKNOWN_REQUEST } from './responses';
 import { ROLES } from './roles';
-import { cursorSchema, parseWithSchema, projectSchema } from './schemas';
+import { cursorSchema, doneMentionsSchema, parseWithSchema, projectSchema } from './schemas';
 
 /** Entry fields shared by several schemas, so that they all validate entries the same way. */
 export const metaSchema = z.strictObject({
@@ -146,6 +146,8 @@ const requestSchemas = [
     watch_held: z.boolean().optional(),
     /** The same for a `guide_search` message. */
     watch_guides: z.boolean().optional(),
+    /** The same for `mention_state` messages. */
+    watch_mentions: z.boolean().optional(),
   }),
   /** Returns one page of entries after `cursor`, stopping at `to`. */
   z.object({
@@ -216,8 +218,20 @@ const requestSchemas = [
     checkout: repositoryIdentitySchema.optional(),
   }),
   z.object(envelopeFields('person_list')),
-  /** Returns the names that a text can mention. */
-  z.object(envelopeFields('user_names')),
+  /** Returns the names that a text can mention. With `entry`, also those of the users who can't read such an entry. */
+  z.object({
+    ...envelopeFields('user_names'),
+    entry: z.object({ origin: projectSchema, type: z.enum(ENTRY_TYPES) }).optional(),
+  }),
+  /** Adds to the mentions that the user is done with. */
+  z.object({ ...envelopeFields('mentions_done'), done: doneMentionsSchema() }),
+  /** Returns the entries that are for the user, but that this subscription leaves out, with their notes. */
+  z.object({
+    ...envelopeFields('for_you'),
+    since: readFields.since,
+    types: z.array(z.enum(ENTRY_TYPES)).max(ENTRY_TYPES.length).optional(),
+    origins: readFields.origins,
+  }),
   z.object(envelopeFields('hide_notices')),
   z.object({ ...envelopeFields('person_role'), name: z.string(), role: z.enum(ROLES) }),
   /**

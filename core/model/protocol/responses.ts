@@ -14,7 +14,7 @@ import type { WithheldVersion } from '../entry/version-chains';
 import { mirrorInfoSchema, mirrorSourceSchema, heldFilesSchema } from './mirror';
 import { linkSchema } from './repository-link';
 import { ROLES } from './roles';
-import { cursorSchema, parseWithSchema, reportedAccessSchema } from './schemas';
+import { cursorSchema, doneMentionsSchema, parseWithSchema, reportedAccessSchema } from './schemas';
 
 export const SUBPROTOCOL = 'ctx-hub.v1';
 export const PROTOCOL_VERSION = 1;
@@ -83,6 +83,10 @@ const hubLimitsSchema = z.object({
 });
 export type HubLimits = DeepReadonly<z.infer<typeof hubLimitsSchema>>;
 
+/** The names that mention a user, and the mentions that the user is done with. */
+const mentionStateSchema = () => z.object({ names: z.array(z.string()), done: doneMentionsSchema() });
+export type MentionState = InferLazy<typeof mentionStateSchema>;
+
 /** The first frame that the hub sends in a session. */
 const helloSchema = () =>
   z.object({
@@ -136,6 +140,8 @@ const helloSchema = () =>
     archived: z.array(z.string()).optional(),
     /** The readable entries whose files a mirror couldn't publish. Absent if there are none. */
     held: heldFilesSchema.optional(),
+    /** Absent unless the token is a user's. */
+    mention_state: mentionStateSchema().optional(),
     /** A value that changes whenever any of the fields above changes. */
     etag: z
       .string()
@@ -423,7 +429,22 @@ const responseSchemas = {
     }),
   hide_notices: () =>
     z.object({ ...envelopeFields('hide_notices'), revision: z.string(), notices: z.array(hideNoticeSchema()) }),
-  user_names: () => z.object({ ...envelopeFields('user_names'), names: z.array(z.string()) }),
+  user_names: () =>
+    z.object({
+      ...envelopeFields('user_names'),
+      names: z.array(z.string()),
+      without_access: z.array(z.string()).optional(),
+    }),
+  mentions_done: () => z.object(envelopeFields('mentions_done')),
+  /** `more` means that older entries didn't fit, and `indexing` that the hub may find others in a moment. */
+  for_you: () =>
+    z.object({
+      ...envelopeFields('for_you'),
+      entries: z.array(storedEntrySchema()),
+      withheld: withheldSchema(),
+      more: z.boolean(),
+      indexing: z.boolean(),
+    }),
   identity: () => z.object({ ...envelopeFields('identity'), expires_at: z.string() }),
   linked: () => z.object({ ...envelopeFields('linked'), client_id: z.string(), revoked_token: z.boolean() }),
   address: () => z.object({ ...envelopeFields('address'), address: z.string().regex(/^[\w.:,[\]/-]+$/) }),
@@ -469,6 +490,8 @@ const messageSchemas = {
   held: () => z.object({ kind: z.literal('held'), held: heldFilesSchema }),
   /** Adds `guide_search` to a `hello` that lacked it. Sent only to listeners that asked for it. */
   guide_search: () => z.object({ kind: z.literal('guide_search'), machine: z.string().max(64) }),
+  /** Replaces `mention_state` of the `hello`. Sent only to listeners that asked for it. */
+  mention_state: () => mentionStateSchema().extend({ kind: z.literal('mention_state') }),
   /**
    * Sent before the hub closes the session. `addresses` lists alternative nodes. If the list is empty, the client
    * should retry later.

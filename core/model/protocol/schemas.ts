@@ -2,6 +2,7 @@
 
 import * as z from 'zod';
 import { type ErrorCode, HubError } from '../../base/errors';
+import { MAX_DONE_MENTIONS } from '../entry/done-mentions';
 import { ENTRY_TYPES, isProjectName } from '../entry/entry';
 import { DIGEST_PATTERN } from './log-line';
 import type { ClientAccess } from './read-access';
@@ -9,6 +10,15 @@ import type { ClientAccess } from './read-access';
 export const cursorSchema = z.object({ sequence: z.int().min(0), digest: z.string().regex(DIGEST_PATTERN) });
 
 export const projectSchema = z.string().refine(isProjectName, 'is not a valid project name');
+
+const hubTimeSchema = () => z.iso.datetime({ precision: 3 });
+
+/** See `DoneMentions`. */
+export const doneMentionsSchema = () =>
+  z.object({
+    mentions: z.array(z.object({ sequence: z.int().min(1), at: hubTimeSchema() })).max(MAX_DONE_MENTIONS),
+    up_to: hubTimeSchema().optional(),
+  });
 
 export const accessSchema = z.object({
   pending: z.literal(true).optional(),

@@ -22,6 +22,18 @@ const MUTANTS = [
     edits: [['listUserNames', 'auth.getReadFilter(caller)', '{}']],
   },
   {
+    name: "a reader learns other users' read limits",
+    tests: ['test/integration/cli/sharing/mentions.test.ts'],
+    grep: "a reader can't ask",
+    edits: [['listUserNames', "!includesRole(caller.role, 'writer')", 'false']],
+  },
+  {
+    name: 'a hidden entry stays among those outside the subscription',
+    tests: ['test/integration/cli/reading/for-you.test.ts'],
+    grep: 'keeps no copy',
+    edits: [['CacheWriter.apply', "kind === 'hidden'", 'false']],
+  },
+  {
     name: "a hidden entry's replies are served",
     ...ERASURE,
     edits: [['HiddenEntries.applyMark', 'of keys) this.addNote(', "of keys) if (kind !== 'reply') this.addNote("]],

@@ -109,7 +109,7 @@ describe('manifest and code', () => {
     const ofRows = known.filter((name) => name.startsWith('ctxHub.feed.'));
     assert.deepEqual(
       ofRows.filter((name) => !names.includes(name)),
-      ['copyLink', 'eraseNote', 'flag', 'reply', 'showHistory'].map((name) => `ctxHub.feed.${name}`),
+      ['copyLink', 'eraseNote', 'flag', 'markDone', 'reply', 'showHistory'].map((name) => `ctxHub.feed.${name}`),
     );
   });
 

@@ -14,8 +14,8 @@ const SHARED_VERSION = 6;
 
 /** The tables whose rows can't be derived from `entries`. */
 const KEPT_TABLES = ['entries', 'copied', 'flags', 'flag_positions', 'notes', 'replies', 'state', 'taken_back'];
-/** The hub's file may have these. */
-const UNUSED_INDEXES = ['by_time', 'by_news', 'proposals'];
+/** The first three are in the hub's file. */
+const UNUSED_INDEXES = ['by_time', 'by_news', 'proposals', 'mentioning', 'mentioning_replies'];
 
 interface SharedProgress {
   readonly epoch: string;

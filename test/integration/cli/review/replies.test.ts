@@ -189,22 +189,18 @@ story('replies', function () {
     for (const folder of [ada, dee]) assert.ok(!(await listForYou(folder)).includes('Who owns this?'));
   });
 
-  it('are only in the projects that receive their entry, and are read in all once they are read in one', async () => {
+  it('are in every project, whatever it subscribes to, and are read in all once they are read in one', async () => {
     const narrow = await startProject(ada, 'narrow');
     await narrow.print('connection', 'subscribe', 'decision');
     const { replies } = await narrow.json<Feed>('feed', '--since', '1d');
     assert.deepEqual(
       replies.map(({ title }) => title),
-      ['Rotate keys'],
+      ['Lab access', 'Rotate keys'],
     );
 
     if (!hasTerminal) return;
     await narrow.look('feed');
-    const unread = (await ada.json<Feed>('feed')).replies;
-    assert.deepEqual(
-      unread.map(({ title }) => title),
-      ['Lab access'],
-    );
+    for (const folder of [narrow, ada]) assert.deepEqual(await listForYou(folder), []);
   });
 
   it('are rejected with the reason if they are empty, too long, secret or for an unshared entry', async () => {

@@ -6,10 +6,10 @@ import path from 'node:path';
 import { openSession, withSession } from '../../../../core/client/transport/hub-session';
 import { type HubProcess, registerClient, startHub } from '../../../support/hub-process';
 import { replaceText } from '../../../support/mirrored-repository';
-import { invited, operate } from '../../../support/people';
-import { removeTempDirs } from '../../../support/processes';
+import { invited, operate, projectSession } from '../../../support/people';
+import { removeTempDirs, tempDir, userEnv } from '../../../support/processes';
 import { succeeded } from '../../../support/projects';
-import { type Folder, joinTeam, mergeBranch, startBranch, startProject } from '../../../support/team';
+import { type Folder, joinTeam, mergeBranch, openFolder, startBranch, startProject } from '../../../support/team';
 
 interface Feed {
   readonly entries: readonly { readonly title: string; readonly mentions_you?: true }[];
@@ -50,11 +50,11 @@ describe('mentions', () => {
     removeTempDirs();
   });
 
-  it('the hub gives only the names of those who have joined and remain, without agents and CI jobs', async () => {
+  it('the hub gives only the names of those who are invited or have joined, and remain, without agents and CI jobs', async () => {
     assert.deepEqual(await askForNames(hub, hostToken), {
       kind: 'user_names',
       request: 1,
-      names: ['ada', 'carol-diaz', 'carol.wu', 'hal'],
+      names: ['ada', 'carol-diaz', 'carol.wu', 'hal', 'ivy'],
     });
   });
 
@@ -107,7 +107,7 @@ describe('mentions', () => {
       const { entries } = await carol.json<Feed>('feed');
       const feed = await carol.look('feed');
       const titles = entries.filter((entry) => entry.mentions_you).map(({ title }) => title);
-      for (const text of [status, feed]) assert.equal(/mentions? you/.test(text), titles.length > 0, text);
+      for (const text of [status, feed]) assert.match(text, /mentions? you/);
       return titles.sort().join();
     };
     await carol.look('feed');
@@ -130,13 +130,55 @@ describe('mentions', () => {
     assert.equal(await readMentions(), 'Invoices are slow');
   });
 
-  it('a user with read limits learns only the names in their cache, and gets no warning', async () => {
-    await share(ada, 'Tests are quick', 'They take a minute.');
+  it('a whole name mentions only its user, however it is typed, and any other name gets a warning', async () => {
+    const renee = await joinTeam(hub, 'renee');
+    const reneeLi = await joinTeam(hub, 'renee-li');
+    const notice = await share(ada, 'Accents fold', 'Is that so, \uFF20Renée? Ask @Иван.');
+    assert.equal(notice, 'Mentions renee.\nctx: warning: @иван matches no user on this hub.\n');
+    for (const { env } of [renee, reneeLi]) env['CTX_WAIT_SECONDS'] = '20';
+    assert.match(await renee.print('feed'), /mentions you/);
+    assert.doesNotMatch(await reneeLi.print('feed'), /mentions you/);
+  });
+
+  it('a user who was only invited finds the mention after joining', async () => {
+    const invitation = await invited(hub, 'una');
+    assert.equal(await share(ada, 'Welcome', '@una, start with the guide.'), 'Mentions una.\n');
+    const home = tempDir('ctx-user');
+    const una = openFolder(path.join(home, 'elsewhere'), { ...userEnv(home), CTX_WAIT_SECONDS: '20' });
+    await una.print('join', invitation);
+    assert.match(await una.print('feed'), /> @una, start with the guide/);
+  });
+
+  it("the writer is warned of a user who can't read the entry, and a reader can't ask", async () => {
+    const max = await startProject(await joinTeam(hub, 'max'), 'kiosk');
+    await operate(hub, 'client', 'grant', 'max', '--origins', 'web');
+    const warning = "ctx: warning: max wasn't notified, because their read limits exclude the entry.\n";
+    assert.equal(await share(ada, 'Limits', 'Ask @max or @hal.', '--id', 'limits'), `Mentions hal.\n${warning}`);
+    for (const args of [
+      ['reply', 'limits'],
+      ['flag', 'limits', 'wrong'],
+      ['flag', 'limits', 'none'],
+    ])
+      assert.equal(succeeded(await ada.run(...args, '@max?')).stderr, warning);
+    await max.print('sync');
+    assert.doesNotMatch(await max.print('feed'), /Limits/);
+
+    await share(max, 'Own entry', 'Its project can read it.', '--id', 'own');
+    assert.equal(succeeded(await ada.run('reply', 'kiosk/own', '@max, thanks')).stderr, 'Mentions max.\n');
+
+    await operate(hub, 'role', 'max', 'reader');
+    await operate(hub, 'client', 'grant', 'max', '--all');
+    const request = { kind: 'user_names', entry: { origin: 'shop', type: 'task' } } as const;
+    const asking = withSession(projectSession(max, 'kiosk'), (session) => session.request(request, 'user_names'));
+    await assert.rejects(asking, { code: 'forbidden', message: /Only a writer/ });
+  });
+
+  it('a user with read limits is told nothing about whom they mention', async () => {
     const lou = await startProject(await joinTeam(hub, 'lou'), 'docs');
     await operate(hub, 'client', 'grant', 'lou', '--origins', 'shop');
     await lou.print('sync');
     const notice = await share(lou, 'Pages are built nightly', '@ada, @carol and @nobody should know.');
     await operate(hub, 'remove', 'lou');
-    assert.equal(notice, 'Mentions ada.\n');
+    assert.equal(notice, '');
   });
 });

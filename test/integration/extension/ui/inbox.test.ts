@@ -170,7 +170,7 @@ story('the inbox', function () {
     assert.ok(((await forYouCard(ada, 'Move the export').boundingBox())?.y ?? Infinity) < 250);
     await ada.page.locator('.sidebar .monaco-list-row[data-index="1"]', { hasText: 'mentions you' }).waitFor();
     await ada.screenshotThemes('98-mention', (theme) => ada.webviewHasTheme(theme));
-    await press(ada, 'm');
+    await press(ada, 'd');
     await showsForYou(ada, 0);
     await card(ada, 'Note 58').locator('.open:focus').waitFor();
     await ada.palette('Mark All as Read');

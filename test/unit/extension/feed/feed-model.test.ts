@@ -183,7 +183,7 @@ describe('feed model', () => {
     assert.deepEqual([listGrouped(), model.foldedTasks.rows], ['Earlier: 3 2 1', []]);
   });
 
-  it('keeps a mention and an answer for the user until they are read, and a flag beyond that', () => {
+  it('keeps an answer for the user until it is read, a mention until it is done, and a flag beyond that', () => {
     const [flagged, answered, plain, mention] = [entry(1), entry(2), entry(3), entry(4)] as const;
     const taskMention = entry(5, { type: 'task', kind: 'task' });
     const answer = {
@@ -196,14 +196,21 @@ describe('feed model', () => {
       at: '',
     } as const;
     const model = new FeedModel(10);
-    model.setReadState('a', { ...NOTHING_READ, mentions: [taskMention, mention, flagged], answers: [answer] });
+    const mentioned = [taskMention, mention, flagged].map((asking) => ({
+      entry: asking,
+      mentions: [{ sequence: asking.sequence, at: '', name: 'ada', client: 'bob@desk' }],
+    }));
+    model.setReadState('a', { ...NOTHING_READ, mentioned, answers: [answer] });
     model.setPage('a', page([flagged, answered, plain, mention, taskMention], { flagged: [flagged] }));
     const listForYou = () => model.forYouRows.map((row) => `${row.concern?.kind} ${row.entry.sequence}`);
     assert.deepEqual(listForYou(), ['mention 5', 'mention 4', 'answer 2', 'flag 1']);
     assert.deepEqual([listShown(model), model.countUnread()], [[3], 1]);
+    const listUnread = () => model.forYouRows.filter(({ unread }) => unread).map((row) => row.entry.sequence);
     model.markRead([taskMention]);
-    assert.deepEqual(listForYou(), ['mention 4', 'answer 2', 'flag 1']);
+    assert.deepEqual(listUnread(), [4, 2, 1]);
     model.markReadUpTo('a', 5);
+    assert.deepEqual([listUnread(), listForYou()], [[2], ['mention 5', 'mention 4', 'answer 2', 'flag 1']]);
+    for (const asking of [taskMention, mention, flagged]) assert.equal(model.markDone(asking).size, 1);
     assert.deepEqual(listForYou(), ['answer 2', 'flag 1']);
     model.markAnswersRead([answered]);
     assert.deepEqual(listForYou(), ['flag 1']);

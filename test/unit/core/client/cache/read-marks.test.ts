@@ -84,9 +84,11 @@ describe('the stored read mark', () => {
     await markManyAsRead(catalog, (await catalog.scanFeed({ afterSequence: 4, limit: 1 })).entries);
     assert.deepEqual(await listUnread(), [4]);
 
-    const countMentions = async (listsMentions?: boolean): Promise<number | undefined> =>
-      (await loadUserFeed(catalog, { limit: 0, listsMentions }))?.mentions.length;
-    assert.deepEqual([await countMentions(true), await countMentions()], [1, 0]);
+    const { mentioned = [], hasMention } = (await loadUserFeed(catalog, { limit: 0 })) ?? {};
+    assert.deepEqual(
+      mentioned.map(({ entry }) => [entry.sequence, hasMention?.(entry)]),
+      [[4, true]],
+    );
   });
 
   it("takes over the editor's first mark instead of an estimate, and merges later ones", async () => {

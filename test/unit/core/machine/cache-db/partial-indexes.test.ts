@@ -47,9 +47,6 @@ const listSequences = (entries: readonly StoredEntry[]): number[] => entries.map
 
 /** Compares the queries with `isBacklog`. */
 function assertAnswers(sql: Sqlite): void {
-  const count = (mention: string): number => [...scanArrivals(sql, { ...WHOLE_LOG, mention })].length;
-  assert.deepEqual([count('@cy'), count('@laptop')], [1, 0]);
-
   for (const scope of SCOPES) {
     const inRange = ENTRIES.slice(scope.afterSequence, scope.upToSequence)
       .filter(({ type }) => scope.types.some((name) => name === type))
@@ -144,19 +141,17 @@ describe("the cache's partial indexes", () => {
       const watched = { ...sql, all };
       selectImported(watched, selectBacklogs(watched, WHOLE_LOG), 'written', 5);
       assert.equal(scanArrivals(watched, WHOLE_LOG).next().done, false);
-      assert.equal(scanArrivals(watched, { ...WHOLE_LOG, mention: '@cy' }).next().done, false);
     });
-    assert.match(plans.join('\n'), /INDEX imports[^]*INDEX arrivals[^]*INDEX mentioning/);
+    assert.match(plans.join('\n'), /INDEX imports[^]*INDEX arrivals/);
     assert.doesNotMatch(plans.join('\n'), /SCAN entries|rowid<|GROUP BY/);
   });
 
   it("keep their definitions, because an upgrade doesn't create them again", async () => {
-    const query =
-      "select name, sql from sqlite_master where name in ('arrivals', 'mentioning', 'imports', 'drafted', 'proposed')";
+    const query = "select name, sql from sqlite_master where name in ('arrivals', 'imports', 'drafted', 'proposed')";
     const rows = (await cache.read((sql) => sql.all(query))) ?? [];
     assert.deepEqual(
       rows.map(({ name, sql }) => `${name} ${sha256Hex(String(sql).replaceAll(/\s+/g, ' ')).slice(0, 8)}`),
-      ['arrivals 471fe89d', 'mentioning 1b31f237', 'imports aa5cf4dc', 'drafted 6ea72b5c', 'proposed fca414c7'],
+      ['arrivals 471fe89d', 'imports aa5cf4dc', 'drafted 6ea72b5c', 'proposed fca414c7'],
     );
   });
 });

@@ -4,9 +4,16 @@ import {
   findMentionLine,
   findTypedMention,
   listMentions,
-  mentionsUser,
+  listNamesOf,
+  mentionsUser as mentionsAny,
 } from '../../../../../core/model/entry/mentions';
 import { recordContent } from '../../../../support/record-content';
+
+const mentionsUser = (text: string, user: string): boolean =>
+  mentionsAny(
+    text,
+    listNamesOf(user, () => false),
+  );
 
 const MENTIONS = [
   '@ada please look',
@@ -25,6 +32,11 @@ const MENTIONS = [
   '[@ada](https://example.org/people)',
   'A lone ` before\n\n@ada and ` after',
   '请@ada看一下',
+  '\uFF20ada',
+  '请\uFF20\uFF21\uFF44\uFF41看一下',
+  '@Áda',
+  '@ada\u0301',
+  '@ada…or not',
 ];
 
 const OTHER_TEXTS = [
@@ -34,6 +46,9 @@ const OTHER_TEXTS = [
   '@ada-bot',
   '@ada_2',
   'bob@ada',
+  'rené@ada',
+  'bob\uFF20ada',
+  '@adaß',
   'bob@ada.example.org',
   '@ada@social.example',
   'https://example.org/@ada',
@@ -52,23 +67,23 @@ const OTHER_TEXTS = [
 
 describe('a mention', () => {
   for (const text of MENTIONS)
-    it(`is in ${JSON.stringify(text)}`, () => assert.ok(mentionsUser(`Title\n\n${text}`, 'ada@laptop')));
+    it(`is in ${JSON.stringify(text)}`, () => assert.ok(mentionsUser(`Title\n\n${text}`, 'ada')));
 
   for (const text of OTHER_TEXTS)
-    it(`isn't in ${JSON.stringify(text)}`, () => assert.ok(!mentionsUser(`Title\n\n${text}`, 'ada@laptop')));
+    it(`isn't in ${JSON.stringify(text)}`, () => assert.ok(!mentionsUser(`Title\n\n${text}`, 'ada')));
 
   it('can be in the title, or in a decision record', () => {
-    assert.ok(mentionsUser('A question for @ada.l', 'ada.l@laptop'));
-    assert.ok(mentionsUser(`${recordContent({ label: 'ADR-1' })}\n\nAsk @ada first.`, 'ada@laptop'));
+    assert.ok(mentionsUser('A question for @ada.l', 'ada.l'));
+    assert.ok(mentionsUser(`${recordContent({ label: 'ADR-1' })}\n\nAsk @ada first.`, 'ada'));
   });
 
   it('can be the first part of a name, but no other part of it', () => {
-    for (const client of ['ada-king@laptop', 'ada.king.l@laptop', 'ada_king@laptop', 'ada-king']) {
+    for (const client of ['ada-king', 'ada.king.l', 'ada_king']) {
       assert.ok(mentionsUser('Ask @Ada.', client), client);
       for (const text of ['@king', '@ad', '@ada-k', '@ada-lovelace']) assert.ok(!mentionsUser(text, client), text);
     }
-    assert.ok(mentionsUser('Ask @ada.king.l.', 'ada.king.l@laptop'));
-    assert.ok(!mentionsUser('Ask @ada.king.', 'ada.king.l@laptop'));
+    assert.ok(mentionsUser('Ask @ada.king.l.', 'ada.king.l'));
+    assert.ok(!mentionsUser('Ask @ada.king.', 'ada.king.l'));
   });
 
   it('is listed once, in the order of the text', () => {
@@ -89,9 +104,18 @@ describe('a mention', () => {
   it('is quoted as it was written, in an entry and in an ADR', () => {
     const document = '---\nowner: "@ada"\n---\n# Sessions\n\n```\n@ada in code\n```\n\nIs that right, @ada?';
     const summary = 'Ask @ada.';
-    assert.equal(findMentionLine(recordContent({ document, summary }), 'ada@desk'), 'Is that right, @ada?');
-    assert.equal(findMentionLine('For @ada\n\nIs that right, @ada?', 'ada@desk'), 'Is that right, @ada?');
+    assert.equal(findMentionLine(recordContent({ document, summary }), ['ada']), 'Is that right, @ada?');
+    assert.equal(findMentionLine('For @ada\n\nIs that right, @ada?', ['ada']), 'Is that right, @ada?');
   });
 
-  it('needs a user', () => assert.ok(!mentionsUser('Title @ all', '')));
+  it('of a whole name is for that user alone', () => {
+    assert.deepEqual(
+      listNamesOf('bob-smith', (name) => name === 'bob'),
+      ['bob-smith'],
+    );
+  });
+
+  it("is listed even if it can't be a user's name, so that its writer is warned", () => {
+    assert.deepEqual(listMentions('@Иван, @田中 and @Søren, but not @ all'), ['иван', '田中', 'søren']);
+  });
 });

@@ -1,0 +1,157 @@
+/** Decides what is "For you". A client runs this on its cache, and the hub on its index, so that they agree. */
+
+import { getOldestMentionTime, isDone } from '../../model/entry/done-mentions';
+import { isNoteBy, type Note } from '../../model/entry/notes';
+import { findTextMention, isMentionOpen, type Mention, type Recipient } from '../../model/lifecycle/audience';
+import type { Versions } from '../../model/lifecycle/lifecycle';
+import type { ReceivedView } from '../../reading/view/entry-view';
+import type { Sqlite } from '../database/sqlite';
+import type { EntryReader, FlagAnswer } from './entry-reader';
+import { type NamedPlace, selectMentions } from './mention-table';
+import { selectFlaggedBy } from './note-table';
+import { hasRepliesAfter, ReplyQueries, type ReplyRange } from './reply-queries';
+
+export interface MentionedEntry {
+  /** The entry's newest version. */
+  readonly entry: ReceivedView;
+  /** Oldest first, and never empty. */
+  readonly mentions: readonly Mention[];
+}
+
+/** An entry with the replies on it that a user is told of. */
+export interface RepliedEntry {
+  /** The entry's newest version. */
+  readonly entry: ReceivedView;
+  /** Oldest first, and never empty. */
+  readonly replies: readonly Note[];
+}
+
+/** In each list, the entry with the newest item comes first. */
+export interface ForYou {
+  /** The mentions that wait for the user, whether or not they were read. */
+  readonly mentioned: readonly MentionedEntry[];
+  /** A reply that mentions the user is in both lists. */
+  readonly replied: readonly RepliedEntry[];
+  /** What other users did about the user's flags. */
+  readonly answers: readonly FlagAnswer[];
+}
+
+export interface ForYouQuery {
+  readonly nowMs: number;
+  readonly replyRange: ReplyRange;
+  /** Selects entries. */
+  readonly isSelected: (entry: ReceivedView) => boolean;
+  /** Leaves out replies and answers. */
+  readonly isRead?: ((entry: ReceivedView, note: Pick<Note, 'sequence' | 'at'>) => boolean) | undefined;
+  /** Also lists the mentions that the user has answered or is done with. */
+  readonly listsClosed?: boolean | undefined;
+  /** The maximum number of entries with mentions, and of those with replies. */
+  readonly limit: number;
+}
+
+/** A quick test that saves loading the project's files. */
+export const mayHaveForYou = (
+  sql: Sqlite,
+  { client, names }: Pick<Recipient, 'client' | 'names'>,
+  query: ForYouQuery,
+): boolean =>
+  hasRepliesAfter(sql, query.replyRange.afterSequence) ||
+  selectMentions(sql, names, getOldestMentionTime(query.nowMs)).length > 0 ||
+  selectFlaggedBy(sql, client).length > 0;
+
+class ForYouScan {
+  private readonly replyQueries: ReplyQueries;
+  private readonly oldestTime: string;
+
+  constructor(
+    private readonly sql: Sqlite,
+    private readonly entries: EntryReader,
+    private readonly recipient: Recipient,
+    private readonly query: ForYouQuery,
+  ) {
+    this.replyQueries = new ReplyQueries(sql, entries.shared);
+    this.oldestTime = getOldestMentionTime(query.nowMs);
+  }
+
+  listMentioned(): MentionedEntry[] {
+    const { recipient, query } = this;
+    const placesByEntry = new Map<Versions, NamedPlace[]>();
+    for (const place of selectMentions(this.sql, recipient.names, this.oldestTime)) {
+      if (query.listsClosed !== true && isDone(place, recipient.done)) continue;
+      const versions = this.entries.shared.findVersions({ origin: place.origin, id: place.versionId });
+      if (versions === undefined) continue;
+      const places = placesByEntry.get(versions) ?? [];
+      places.push(place);
+      placesByEntry.set(versions, places);
+    }
+
+    const mentioned: MentionedEntry[] = [];
+    for (const [versions, places] of placesByEntry) {
+      if (mentioned.length === query.limit) break;
+      const mentions = this.listMentions(versions, places);
+      const entry = mentions.length === 0 ? undefined : this.describeIfSelected(versions);
+      if (entry !== undefined) mentioned.push({ entry, mentions });
+    }
+    return mentioned;
+  }
+
+  listReplied(): RepliedEntry[] {
+    const { sql, recipient, query } = this;
+    if (!hasRepliesAfter(sql, query.replyRange.afterSequence)) return [];
+    const mentioning = new Set(selectMentions(sql, recipient.names, '').map(({ sequence }) => sequence));
+
+    const replied: RepliedEntry[] = [];
+    for (const { versions, replies } of this.replyQueries.scanFor(recipient, query.replyRange, mentioning)) {
+      if (replied.length === query.limit) break;
+      const entry = this.describeIfSelected(versions);
+      if (entry === undefined) continue;
+      const unreadReplies = replies.filter((reply) => query.isRead?.(entry, reply) !== true);
+      if (unreadReplies.length > 0) replied.push({ entry, replies: unreadReplies });
+    }
+    return replied;
+  }
+
+  listAnswers(): FlagAnswer[] {
+    const { isSelected, isRead, replyRange } = this.query;
+    return this.entries
+      .listFlagAnswers(this.recipient.client)
+      .filter((answer) => answer.at >= replyRange.since && isSelected(answer.entry))
+      .filter((answer) => isRead?.(answer.entry, answer) !== true);
+  }
+
+  private describeIfSelected(versions: Versions): ReceivedView | undefined {
+    return this.entries.describeNewest([versions]).find(this.query.isSelected);
+  }
+
+  private listMentions(versions: Versions, places: readonly NamedPlace[]): Mention[] {
+    const { recipient } = this;
+    const names = new Map(places.map(({ sequence, name }) => [sequence, name]));
+    const flagNotes = this.entries.listNotes(versions[0]);
+    const mentions: Mention[] = [];
+
+    // Only the text that readers get counts, and a draft that was withdrawn or has expired asks nothing.
+    const lifecycle = this.entries.shared.lifecycles.describe(versions);
+    const nameInText = lifecycle.fields.dormant === true ? undefined : names.get(lifecycle.shown.sequence);
+    const textMention = nameInText === undefined ? undefined : findTextMention(lifecycle, nameInText);
+    if (textMention !== undefined && textMention.at >= this.oldestTime) mentions.push(textMention);
+
+    for (const note of [...flagNotes, ...this.replyQueries.listAt(versions, [...names.keys()])]) {
+      const name = names.get(note.sequence);
+      if (name !== undefined) mentions.push({ sequence: note.sequence, at: note.at, name, client: note.client, note });
+    }
+
+    const lastNoteSequence = Math.max(
+      flagNotes.findLast((note) => isNoteBy(note, recipient.client))?.sequence ?? 0,
+      this.replyQueries.findLastBy(versions, recipient.client),
+    );
+    return mentions
+      .filter((mention) => !isNoteBy(mention, recipient.client))
+      .filter((mention) => this.query.listsClosed === true || isMentionOpen(mention, lastNoteSequence, recipient))
+      .sort((a, b) => a.sequence - b.sequence);
+  }
+}
+
+export function selectForYou(sql: Sqlite, entries: EntryReader, recipient: Recipient, query: ForYouQuery): ForYou {
+  const scan = new ForYouScan(sql, entries, recipient, query);
+  return { mentioned: scan.listMentioned(), replied: scan.listReplied(), answers: scan.listAnswers() };
+}

@@ -1,0 +1,108 @@
+/** Serves a user's "For you": the names that mention them, what they are done with, and what a project doesn't get. */
+
+import { HubError } from '../../core/base/errors';
+import { MAX_FRAME_BYTES } from '../../core/base/limits';
+import { DAY_MS } from '../../core/base/units';
+import { type DoneMentions, NOTHING_DONE } from '../../core/model/entry/done-mentions';
+import { listNamesOf } from '../../core/model/entry/mentions';
+import type { Request } from '../../core/model/protocol/requests';
+import type { MentionState } from '../../core/model/protocol/responses';
+import { getPersonName } from '../../core/model/protocol/roles';
+import { executeCommand } from '../engine/log-engine';
+import type { ClientTable } from '../state/client-table';
+import { findDoneMentions, indexUsers } from '../state/user-rows';
+import { type LogLine, parseStoredEntry } from '../store/log-reader';
+import type { IndexService } from '../web-data/index-service';
+import type { Identity } from './authenticator';
+import type { Feed } from './feed';
+import type { HubContext } from './hub-context';
+import { createLineFilter } from './line-filter';
+import { canBeMentioned } from './mention-names';
+import type { AdminResponse } from './people-admin';
+
+export interface ForYouContext extends HubContext {
+  readonly feed: Feed;
+  readonly getSearchIndex: () => IndexService;
+}
+
+/** Leaves room in the frame for the rest of the response. */
+const MAX_RESPONSE_BYTES = MAX_FRAME_BYTES / 2;
+
+/** How far the clock of the node that received a mention may be ahead of this one's. */
+const MAX_CLOCK_DIFFERENCE_MS = DAY_MS;
+
+/** @returns undefined for a token that isn't a user's, such as an agent's or a repository's */
+function findUserName(caller: Identity): string | undefined {
+  if (caller.credential !== 'client' && caller.credential !== 'machine') return undefined;
+  return caller.person ?? getPersonName(caller.client);
+}
+
+/** Returns what a client needs to work out its user's mentions from its cache. */
+export function findMentionState(table: ClientTable, caller: Identity): MentionState | undefined {
+  const name = findUserName(caller);
+  if (name === undefined) return undefined;
+  const isUser = (otherName: string): boolean => {
+    const user = indexUsers(table).get(otherName);
+    return user !== undefined && canBeMentioned(user);
+  };
+  return { names: listNamesOf(name, isUser), done: findDoneMentions(table, name, Date.now()) };
+}
+
+/** @throws HubError `invalid` for a time that no mention can have yet, because it would never expire */
+export async function storeDoneMentions({ engine }: HubContext, done: DoneMentions, caller: Identity): Promise<void> {
+  const name = findUserName(caller);
+  if (name === undefined) throw new HubError('forbidden', 'Only a user has mentions.');
+  const latestTime = new Date(Date.now() + MAX_CLOCK_DIFFERENCE_MS).toISOString();
+  if ([done.up_to ?? '', ...done.mentions.map(({ at }) => at)].some((time) => time > latestTime))
+    throw new HubError('invalid', "A mention's time is in the future.");
+  await executeCommand(engine, { kind: 'mentions_done', name, done, at: new Date().toISOString() }, 'applied');
+}
+
+async function readLines({ engine }: HubContext, sequences: readonly number[], maxBytes: number) {
+  const lines: LogLine[] = [];
+  let bytes = 0;
+  for (const sequence of sequences) {
+    const [line] = await engine.readAfter(sequence - 1, 1);
+    if (line?.sequence !== sequence) continue;
+    bytes += line.bytes.length;
+    if (bytes > maxBytes) return undefined;
+    lines.push(line);
+  }
+  return { lines, bytes };
+}
+
+/** Responds with log lines, as `sync` does, so that the client stores and describes them like any others. */
+export async function listUnsubscribed(
+  context: ForYouContext,
+  { types, origins, since }: Extract<Request, { kind: 'for_you' }>,
+  caller: Identity,
+): Promise<AdminResponse> {
+  const { engine, auth, feed } = context;
+  const name = findUserName(caller) ?? '';
+  const { names = [] } = findMentionState(engine.clients.table, caller) ?? {};
+  const projects =
+    indexUsers(engine.clients.table)
+      .get(name)
+      ?.clients.map(({ project }) => project) ?? [];
+  const project = caller.kind === 'client' ? caller.project : undefined;
+  const recipient = { client: name, names, done: NOTHING_DONE, projects };
+  const subscription = { types, origins, since, project };
+  const found = await context.getSearchIndex().listUnsubscribed(recipient, subscription, auth.getReadFilter(caller));
+
+  const lines: LogLine[] = [];
+  let more = found.hasMore;
+  let remainingBytes = MAX_RESPONSE_BYTES;
+  for (const sequences of found.sequencesByEntry) {
+    const entry = await readLines(context, sequences, remainingBytes);
+    if (entry === undefined) more = true;
+    lines.push(...(entry?.lines ?? []));
+    remainingBytes -= entry?.bytes ?? 0;
+  }
+  lines.sort((a, b) => a.sequence - b.sequence);
+
+  // Filter last, because an operator may have hidden an entry or changed the user's access meanwhile.
+  const createFilter = () => createLineFilter({}, auth.getReadFilter(caller));
+  const withheld = await feed.lineReader.findWithheldParents(createFilter(), lines);
+  const entries = feed.lineReader.filterVisible(createFilter(), lines).map(parseStoredEntry);
+  return { kind: 'for_you', entries, withheld, more, indexing: found.isIncomplete };
+}

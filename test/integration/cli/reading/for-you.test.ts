@@ -1,0 +1,266 @@
+/** A mention waits until its user replies or is done with it, whatever their project subscribes to. */
+
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { DAY_MS } from '../../../../core/base/units';
+import { projectPaths } from '../../../../core/client/project/project-directory';
+import { requireConnection, writeConnection } from '../../../../core/client/state/connection-file';
+import { withSession } from '../../../../core/client/transport/hub-session';
+import { filesWith } from '../../../support/files-with';
+import { type HubProcess, startHub } from '../../../support/hub-process';
+import { ENGINES, MirrorNodes } from '../../../support/mirror-nodes';
+import { operate, projectSession } from '../../../support/people';
+import { isPostgresHere } from '../../../support/postgres-server';
+import { removeTempDirs, start, tempDir, until } from '../../../support/processes';
+import { connect, newProject, succeeded } from '../../../support/projects';
+import { type Folder, joinTeam, openFolder, readExport, startBranch, startProject } from '../../../support/team';
+import { hasTerminal } from '../../../support/terminal';
+
+interface Feed {
+  readonly mentions: readonly {
+    readonly number: number;
+    readonly mentions: readonly { readonly text: string; readonly in: string; readonly unread: boolean }[];
+  }[];
+  readonly replies: readonly { readonly replies: readonly { readonly text: string }[] }[];
+}
+
+const readMentions = async (folder: Folder) =>
+  (await folder.json<Feed>('feed')).mentions.flatMap(({ mentions }) => mentions);
+const listOpen = async (folder: Folder): Promise<string[]> => (await readMentions(folder)).map(({ text }) => text);
+const listReplies = async (folder: Folder): Promise<string[]> =>
+  (await folder.json<Feed>('feed')).replies.flatMap(({ replies }) => replies.map(({ text }) => text));
+
+const share = (folder: Folder, id: string, text: string): Promise<string> =>
+  folder.print('add', 'learning', `Entry ${id}`, '-m', text, '--id', id, '--share');
+
+/** Calling this again with the same name gives the user another machine. */
+async function join(hub: HubProcess, name: string, project: string): Promise<Folder> {
+  const user = await joinTeam(hub, name);
+  // A read waits only a second for the hub, which a busy machine can exceed.
+  user.env['CTX_WAIT_SECONDS'] = '20';
+  return startProject(user, project);
+}
+
+describe('For you', function () {
+  this.timeout(240_000);
+  let hub: HubProcess;
+  let ada: Folder;
+
+  before(async () => {
+    hub = await startHub({ args: ['--no-rate-limit'] });
+    ada = await join(hub, 'ada', 'shop');
+  });
+  after(async () => {
+    await hub.stop();
+    removeTempDirs();
+  });
+
+  it('keeps a mention that was read, until its user replies (needs a terminal)', async function () {
+    if (!hasTerminal) this.skip();
+    const bob = await join(hub, 'bob', 'web');
+    await share(ada, 'keys', '@bob, can you rotate them?');
+    await (await join(hub, 'fay', 'ledger')).print('flag', 'shop/keys', 'outdated', '@bob, is it Thursday?');
+    await ada.print('flag', 'keys', 'none', '@bob, it is Friday.');
+    await ada.print('reply', 'keys', '@bob, any news?');
+    const places = ['entry', 'flag', 'answer', 'reply'];
+    const readStates = async () => (await readMentions(bob)).map((mention) => [mention.in, mention.unread]);
+    assert.deepEqual(
+      await readStates(),
+      places.map((place) => [place, true]),
+    );
+
+    await bob.look('feed');
+    assert.deepEqual(
+      await readStates(),
+      places.map((place) => [place, false]),
+    );
+    const feed = await bob.look('feed');
+    assert.match(feed, /Nothing new[^]*rotate them[^]*Thursday[^]*Friday[^]*any news[^]*ctx feed --done/);
+    assert.match(await bob.print('status'), /For you:.*\n {2}1 entry mentions you\n(?! )/);
+
+    await bob.print('reply', 'shop/keys', 'Tomorrow');
+    assert.deepEqual(await listOpen(bob), []);
+    await ada.print('reply', 'keys', '@bob, and now?');
+    assert.deepEqual(await listOpen(bob), ['@bob, and now?']);
+  });
+
+  it('drops a mention after 30 days', async () => {
+    const cy = await join(hub, 'cy', 'billing');
+    await share(ada, 'old', '@cy, still there?');
+    await cy.print('sync');
+    const countAfter = async (days: number): Promise<number> => {
+      const preload = path.join(tempDir('clock'), 'later.cjs');
+      fs.writeFileSync(preload, `const now = Date.now; Date.now = () => now() + ${days * DAY_MS};`);
+      const env = { ...cy.env, NODE_OPTIONS: `--require ${JSON.stringify(preload)}` };
+      const { stdout } = succeeded(await start(['feed', '--json'], { cwd: cy.cwd, env }).finished);
+      return (JSON.parse(stdout) as Feed).mentions.length;
+    };
+    assert.deepEqual([await countAfter(29), await countAfter(31)], [1, 0]);
+  });
+
+  it('has the replies on a draft that was withdrawn, but not the mentions in its text', async () => {
+    const dee = await join(hub, 'dee', 'app');
+    startBranch(dee, 'idea');
+    await dee.print('add', 'decision', 'Drop it', '-m', '@ada, shall we?', '--id', 'idea', '--share');
+    assert.deepEqual(await listOpen(ada), ['@ada, shall we?']);
+    await dee.print('withdraw', 'idea');
+    await dee.print('reply', 'idea', '@ada, sales needs it.');
+    assert.deepEqual(await listOpen(ada), ['@ada, sales needs it.']);
+    await ada.print('feed', '--done', 'app/idea');
+    assert.deepEqual([await listOpen(ada), (await listReplies(ada)).includes('@ada, sales needs it.')], [[], false]);
+  });
+
+  it('counts the mentions that were read before Done existed as done, on every machine', async () => {
+    const eve = await join(hub, 'eve', 'docs');
+    await share(ada, 'read', '@eve, one.');
+    await share(ada, 'unread', '@eve, two.');
+    const folder = path.join(eve.cwd, '..', '.ctx', 'read');
+    const file = path.join(folder, fs.readdirSync(folder).find((name) => name.endsWith('.json')) ?? '');
+    fs.writeFileSync(file, JSON.stringify({ format: 1, marks: { ' ': { upTo: 0, beyond: ['shop/read'] } } }));
+    assert.deepEqual(await listOpen(eve), ['@eve, two.']);
+
+    if (hasTerminal) await eve.look('feed');
+    await eve.print('sync');
+    for (const machine of [eve, await join(hub, 'eve', 'docs')])
+      assert.deepEqual(await listOpen(machine), ['@eve, two.']);
+  });
+
+  it('says what --done did, and changes nothing if an ID is wrong', async () => {
+    const gil = await join(hub, 'gil', 'lab');
+    await share(ada, 'asks', '@gil, yes?');
+    await share(ada, 'tells', 'Nothing to ask.');
+    assert.equal((await gil.run('feed', '--done', 'shop/asks', 'shop/typo')).code, 65);
+    assert.equal((await gil.run('feed', '--done', 'shop/asks', '--since', '1d')).code, 64);
+    assert.deepEqual(await listOpen(gil), ['@gil, yes?']);
+    const output = await gil.print('feed', '--done', 'shop/asks', 'shop/tells');
+    assert.match(output, /^Done with #\d+: Entry asks\nNo mention waits for you on #\d+: Entry tells\n$/);
+  });
+
+  it('rejects Done for a time that would never expire', async () => {
+    const done = { mentions: [], up_to: '2999-01-01T00:00:00.000Z' };
+    const sending = withSession(projectSession(ada, 'shop'), (session) =>
+      session.request({ kind: 'mentions_done', done }, 'mentions_done'),
+    );
+    await assert.rejects(sending, { code: 'invalid' });
+  });
+
+  it('keeps Done for a user who has only clients of the admin token, also when one is replaced', async () => {
+    const connectHal = async (): Promise<Folder> => {
+      const project = await newProject('tools');
+      await connect(project, hub, ['--client', 'hal@desk']);
+      return openFolder(project.dir, { ...project.env, CTX_WAIT_SECONDS: '20' });
+    };
+    const hal = await connectHal();
+    for (const id of ['first', 'second']) await share(ada, id, `@hal, ${id}.`);
+    await hal.print('feed', '--done', 'shop/first');
+    assert.deepEqual(await listOpen(await connectHal()), ['@hal, second.']);
+  });
+
+  for (const [name, subscription] of [
+    ['types', { types: ['decision'] }],
+    ['projects', { origins: ['web'] }],
+    ['nothing', { types: [] }],
+  ] as const)
+    it(`reaches a project that subscribes to ${name}, and stays out of its searches and exports`, async () => {
+      const user = await join(hub, name, `only-${name}`);
+      const paths = projectPaths(user.cwd);
+      await writeConnection(paths, user.env, { ...(await requireConnection(paths, user.env)), ...subscription });
+      await share(ada, `for-${name}`, `@${name}, is the walrus fed?`);
+      await share(ada, `not-for-${name}`, 'The narwhal is fed.');
+      const { number } = (await user.json<Feed>('feed')).mentions[0] ?? assert.fail('no mention');
+      assert.match(await user.print('show', String(number)), /walrus/);
+      assert.equal((await user.run('show', `shop/not-for-${name}`)).code, 65);
+
+      await user.print('reply', String(number), 'It is.');
+      await ada.print('reply', `for-${name}`, 'Thanks for the herring.');
+      assert.deepEqual([await listOpen(user), await listReplies(user)], [[], ['Thanks for the herring.']]);
+      assert.match(await user.print('show', String(number)), /It is\.[^]*herring/);
+
+      for (const args of [
+        ['search', 'walrus'],
+        ['search', 'herring'],
+        ['list', '--all'],
+        ['agent', '--include-hub'],
+      ])
+        assert.doesNotMatch((await user.run(...args)).stdout, /Entry for-/);
+      assert.doesNotMatch(readExport(user), /walrus/);
+    });
+
+  it('keeps no copy of an unsubscribed entry that was hidden or retracted, or of an erased mention', async () => {
+    const ivy = await join(hub, 'ivy', 'kiosk');
+    const home = path.dirname(ivy.cwd);
+    await ivy.print('connection', 'subscribe', 'decision');
+    await share(ada, 'hidden', '@ivy, maple otter');
+    await share(ada, 'retracted', '@ivy, birch heron');
+    await ada.print('add', 'decision', 'Plain', '-m', 'Text.', '--id', 'plain', '--share');
+    const { sequence } = await ada.json<{ sequence: number }>('reply', 'plain', '@ivy, ask @willowcrane');
+
+    for (const [text, remove] of [
+      ['maple otter', () => operate(hub, 'hide', 'shop/hidden')],
+      ['birch heron', () => ada.print('retract', 'retracted')],
+      ['willowcrane', () => ada.print('retract', String(sequence))],
+    ] as const) {
+      assert.match((await listOpen(ivy)).join(), new RegExp(text));
+      await remove();
+      await ivy.print('sync');
+      assert.deepEqual(filesWith(home, text), []);
+    }
+  });
+
+  it("gives nothing that the user's read limits exclude", async () => {
+    const lou = await join(hub, 'lou', 'press');
+    await share(ada, 'secret', '@lou, the pelican?');
+    const ask = async (): Promise<string> => {
+      const response = await withSession(projectSession(lou, 'press'), (session) =>
+        session.request({ kind: 'for_you', types: ['task'] }, 'for_you'),
+      );
+      return JSON.stringify(response);
+    };
+    assert.match(await ask(), /pelican/);
+    await operate(hub, 'client', 'grant', 'lou', '--origins', 'web');
+    assert.doesNotMatch(await ask(), /pelican/);
+  });
+});
+
+for (const engine of ['one node', ...ENGINES] as const)
+  describe(`Done, on ${engine} (needs PostgreSQL for its part)`, function () {
+    this.timeout(240_000);
+    let nodes: MirrorNodes | undefined;
+    let hub: HubProcess | undefined;
+
+    after(async () => {
+      await (nodes?.close() ?? hub?.stop());
+      removeTempDirs();
+    });
+
+    it("applies on all of the user's machines, and to no other user", async function () {
+      if (engine === 'PostgreSQL' && !isPostgresHere) this.skip();
+      nodes = engine === 'one node' ? undefined : await MirrorNodes.start(engine);
+      hub = nodes?.all[0].hub ?? (await startHub());
+      const ada = await join(hub, 'ada', 'shop');
+      const laptop = await join(hub, 'bob', 'web');
+      const desktop = await join(nodes?.all[1]?.hub ?? hub, 'bob', 'web');
+      await share(laptop, 'keys', 'They rotate.');
+      const cy = await join(hub, 'cy', 'billing');
+      await cy.print('reply', 'web/keys', '@bob and @ada, when?');
+      await until('the other machine has it', async () => (await listOpen(desktop)).length === 1);
+
+      await laptop.print('feed', '--done', 'keys');
+      await until('the other machine knows', async () => (await listOpen(desktop)).length === 0);
+      assert.deepEqual([await listReplies(desktop), await listOpen(ada)], [[], ['@bob and @ada, when?']]);
+      if (nodes !== undefined) return;
+
+      // Done works offline, and a restart loses nothing.
+      await cy.print('reply', 'web/keys', '@bob, well?');
+      await laptop.print('sync');
+      await hub.stop();
+      assert.match(succeeded(await laptop.run('feed', '--done', 'keys')).stderr, /with the next sync/);
+      assert.deepEqual(await listOpen(laptop), []);
+      hub = await startHub({ dataDir: hub.dataDir, args: ['--port', String(hub.port)] });
+      const newMachine = await join(hub, 'bob', 'web');
+      assert.deepEqual(await listOpen(newMachine), ['@bob, well?']);
+      await laptop.print('sync');
+      assert.deepEqual(await listOpen(newMachine), []);
+    });
+  });
