@@ -96,6 +96,22 @@ async function buildDiagrams(outdir, plugins) {
   return { define: { CTX_DIAGRAMS_URL: JSON.stringify(url) }, inputs: worker.metafile.inputs };
 }
 
+/** Builds the script of the editor's pages, which the extension puts inside each page. */
+async function buildPageScript(plugins) {
+  const { outputFiles, metafile } = await esbuild.build({
+    entryPoints: ['extension/webview/page-main.ts'],
+    bundle: true,
+    format: 'iife',
+    target: BROWSERS,
+    minify: true,
+    metafile: true,
+    write: false,
+    plugins,
+    logLevel: 'warning',
+  });
+  return { define: { CTX_PAGE_SCRIPT: JSON.stringify(outputFiles[0].text) }, inputs: metafile.inputs };
+}
+
 const PAGE = 'hub/web-ui';
 const TYPES = { '.js': 'text/javascript', '.css': 'text/css', '.svg': 'image/svg+xml' };
 
@@ -165,6 +181,7 @@ const shareBuiltIns = {
 export async function bundleProducts(outdir, plugins = [], define = {}) {
   const diagrams = await buildDiagrams(outdir, plugins);
   const page = await buildPage(diagrams.define);
+  const pageScript = await buildPageScript(plugins);
   const options = {
     ...shared,
     outdir,
@@ -182,7 +199,7 @@ export async function bundleProducts(outdir, plugins = [], define = {}) {
   };
   const minified = { ...options, minify: !process.argv.includes('--dev'), keepNames: true };
   const builds = await Promise.all([
-    esbuild.build({ ...minified, entryPoints: products }),
+    esbuild.build({ ...minified, entryPoints: products, define: { ...options.define, ...pageScript.define } }),
     esbuild.build({
       ...minified,
       entryPoints: { hub: 'hub/main.ts' },
@@ -210,7 +227,9 @@ export async function bundleProducts(outdir, plugins = [], define = {}) {
   const wasm = SQLITE.replace(/js$/, 'wasm');
   fs.copyFileSync(wasm, path.join(outdir, path.basename(wasm)));
   fs.copyFileSync(ONNX_RUNTIME, path.join(outdir, 'onnxruntime.wasm'));
-  return [diagrams, page, ...builds.map(({ metafile }) => metafile)].flatMap(({ inputs }) => Object.keys(inputs));
+  return [diagrams, page, pageScript, ...builds.map(({ metafile }) => metafile)].flatMap(({ inputs }) =>
+    Object.keys(inputs),
+  );
 }
 
 /** The last file that a build writes. Its modification time is set to the time when the build started. */

@@ -15,6 +15,7 @@ import { createCommandTable } from './commands/command-table';
 import { openSentLink } from './commands/entry-links';
 import { offerFirstImport } from './commands/import-entries';
 import { offerOneFileOnBranch } from './commands/one-file-offer';
+import { serveReplyBoxes } from './commands/reply-box';
 import { watchImports } from './commands/stale-imports';
 import { completeWalkthroughStep } from './commands/walkthrough';
 import { EditorGit } from './common/editor-git';
@@ -225,6 +226,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
     pages,
     whatsNew,
     providePages(projects, context.extensionUri),
+    serveReplyBoxes(app),
     provideVersionDocuments(projects),
     provideWritingView(),
     documents,

@@ -18,6 +18,13 @@ const isSingleWord = (text: string): boolean => /^ {0,9}[!-~]*$/.test(stripVTCon
 const measure = (text: string): number =>
   measureWidth(stripVTControlCharacters(text).replaceAll('\t', ' '.repeat(TAB_WIDTH)));
 
+/** @returns an empty string if the line has no earlier word, or if the last can't be moved whole */
+function findLastWord(line: string): string {
+  const start = line.lastIndexOf(' ') + 1;
+  const word = line.slice(start);
+  return line.slice(0, start).trim() !== '' && isSingleWord(word) ? word : '';
+}
+
 function breakLine(line: string, width: number): string[] {
   if (measure(line) <= width) return [line];
 
@@ -30,7 +37,7 @@ function breakLine(line: string, width: number): string[] {
     // Only a single word can have passed the width already.
     const isInLongWord = isFull && WORD_CHARACTER.test(piece) && (usedWidth > width || isSingleWord(current));
     if (isFull && !isInLongWord) {
-      const lastWord = /(?<=\S +)[!-~]+$/.exec(piece === ' ' ? '' : current)?.[0] ?? '';
+      const lastWord = piece === ' ' ? '' : findLastWord(current);
       lines.push(current.slice(0, current.length - lastWord.length).trimEnd());
       current = lastWord;
       usedWidth = measure(lastWord);

@@ -35,7 +35,6 @@ interface NoteRequest {
 function sendNote(project: Project, { entry, change, success, ...prompt }: NoteRequest): Promise<void> {
   return askAndSendNote({
     ...prompt,
-    noun: 'note',
     listNames: () => listUserNames(project),
     send: async (text) => (await openEditorCheckout(project.paths)).flag(entry, change, text),
     onSent: async (text) => {

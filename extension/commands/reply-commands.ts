@@ -1,24 +1,24 @@
 /** Reply, and the other commands for an entry's conversation. */
 
+import type * as vscode from 'vscode';
 import { getNoteNoun, type Note } from '../../core/model/entry/notes';
 import { toPlainTitle, toSingleLine } from '../../core/model/entry/untrusted-text';
 import { capitalize } from '../../core/model/fields/labels';
+import type { ReceivedView } from '../../core/reading/view/entry-view';
 import { pickStep } from '../common/pick-step';
 import { toQuickPickText } from '../common/safe-text';
-import { SavedText } from '../common/text-prompt';
 import { showConfirmation, showInfo, showSuccess } from '../common/vscode-helpers';
 import { canErase } from '../feed/conversation-html';
 import type { SelectedEntry } from '../feed/entry-actions';
 import { readEntry, type ReadingProject } from '../feed/entry-reader';
-import { findActivePage, MISSING_ENTRY_MESSAGE } from '../feed/entry-uri';
+import { entryUri, findActivePage, MISSING_ENTRY_MESSAGE, parseEntryUri, showEntry } from '../feed/entry-uri';
+import { focusReplyBox } from '../feed/live-page';
 import { readClientName } from '../feed/load-conversation';
 import { setPlace } from '../feed/page-places';
 import { formatDay } from '../feed/page-sections';
 import { openEditorCheckout } from '../project/open-checkout';
-import { addMentionSummary, listUserNames, warnAboutMentions } from '../share/mentions';
 import { type App, requireTrust } from './app';
 import { NOT_SHARED_MESSAGE } from './feed-commands';
-import { askAndSendNote } from './note-prompt';
 
 /** @returns the entry as the hub has it, or `undefined` after saying why it takes no notes */
 async function readShared({ projects }: App, { source, entry }: SelectedEntry) {
@@ -27,29 +27,22 @@ async function readShared({ projects }: App, { source, entry }: SelectedEntry) {
   return (await requireTrust()) ? { reader: page.reader, entry: page.shared.entry } : undefined;
 }
 
-export async function replyToEntry(app: App, selected: SelectedEntry): Promise<void> {
-  const { reader, entry } = (await readShared(app, selected)) ?? {};
-  if (reader === undefined || entry === undefined) return;
-  const project = app.projects.byId(reader.id);
-  // A reply that arrives while the user types stays unread.
-  const { notes } = await reader.openCatalog().loadConversation(entry, 1);
-  const lastSeenNote = notes.at(-1)?.sequence ?? 0;
+/** Finds an entry's page. The active tab may show it under an earlier title, which is part of a page's URI. */
+async function findPage(app: App, selected: SelectedEntry, entry: ReceivedView): Promise<vscode.Uri> {
+  const activePage = findActivePage();
+  const address = activePage && parseEntryUri(activePage);
+  const shown = address && (await readEntry(app.projects, address))?.shared?.entry;
+  const isActive = address?.source === selected.source && shown?.sequence === entry.sequence;
+  return activePage !== undefined && isActive ? activePage : entryUri(selected.source, selected.entry);
+}
 
-  await askAndSendNote({
-    noun: 'reply',
-    title: `Reply: ${toPlainTitle(entry.title, 60)}`,
-    prompt: 'Everyone who can read the entry will see your reply. Type @ to mention someone.',
-    saved: new SavedText(app.context.workspaceState, `reply.${entry.origin}/${entry.first_id}`),
-    listNames: project && (() => listUserNames(project)),
-    send: async (text) => (await openEditorCheckout(reader.paths)).reply(entry, text),
-    onSent: async (text) => {
-      await app.feed.markRead(entry, lastSeenNote);
-      const checkout = await openEditorCheckout(reader.paths);
-      const mentions = await checkout.describeMentions([{ content: text, type: entry.type, origin: entry.origin }]);
-      showSuccess(addMentionSummary('Replied', mentions.summary));
-      warnAboutMentions(mentions);
-    },
-  });
+/** Opens an entry's page, with the cursor in its reply box. */
+export async function replyToEntry(app: App, selected: SelectedEntry): Promise<void> {
+  const { entry } = (await readShared(app, selected)) ?? {};
+  if (entry === undefined) return;
+  const uri = await findPage(app, selected, entry);
+  await showEntry(uri);
+  focusReplyBox(uri);
 }
 
 async function confirmAndErase(reader: ReadingProject, note: Note): Promise<void> {

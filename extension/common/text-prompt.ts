@@ -3,7 +3,7 @@
 import * as vscode from 'vscode';
 import { lazy } from '../../core/base/lazy';
 import { EarlyText, type TakeEarlyText } from './early-text';
-import { type ListNames, showMentionHints } from './mention-hints';
+import { type ListNames, MentionHints } from './mention-hints';
 import { toMessageText } from './safe-text';
 import { setContext } from './vscode-helpers';
 
@@ -36,7 +36,7 @@ export interface PromptOptions {
   readonly validate?: (text: string) => string | undefined;
   /** Gets the "early text": what the user typed after answering the previous prompt, but before this one opened. */
   readonly takeEarlyText?: TakeEarlyText | undefined;
-  /** Set if the text can mention users. The names that match are then listed below the prompt. */
+  /** Set if the text can mention users. The names that match are then listed, and Enter completes one. */
   readonly listNames?: ListNames | undefined;
 }
 
@@ -85,9 +85,14 @@ export async function askText(options: PromptOptions): Promise<PromptAnswer | un
       resolve({ text: text.read().trim(), button });
     };
     inputBox.onDidChangeValue(() => (inputBox.validationMessage = undefined));
-    if (options.listNames !== undefined) showMentionHints(inputBox, options.listNames);
+    const mentions = options.listNames && new MentionHints(inputBox, options.listNames);
     inputBox.onDidAccept(async () => {
       await text.arrived;
+      await mentions?.shown;
+      if (mentions?.complete() === true) {
+        saved.value = text.read();
+        return;
+      }
       const value = text.read().trim();
       inputBox.validationMessage = validate?.(value);
       if (inputBox.validationMessage === undefined) resolve({ text: value });

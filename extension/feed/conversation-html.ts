@@ -4,16 +4,17 @@ import {
   describeNote,
   describeOmittedNotes,
   type EntryNotes,
-  formatNoteText,
   getNoteNoun,
   getNotesHeading,
   isNoteBy,
   type Note,
 } from '../../core/model/entry/notes';
-import { escapeHtml } from '../../core/reading/page/print-html';
+import { buildNoteText } from '../../core/reading/page/build-note';
+import { escapeHtml, printHtml } from '../../core/reading/page/print-html';
+import type { CodeBlock } from '../../core/reading/page/tree';
+import { REPLY_BOX_ID } from '../webview/page-messages';
 import { type SelectedEntry, toSelectedEntry } from './entry-actions';
 import { toCommandHref } from './page-html';
-import { formatDay } from './page-sections';
 
 export const CONVERSATION_COMMANDS = {
   reply: 'ctxHub.feed.reply',
@@ -30,11 +31,16 @@ const MAX_CARD_REPLIES = 5;
 export const canErase = (note: Note, client: string): boolean =>
   note.sequence !== 0 && note.text !== '' && isNoteBy(note, client);
 
-/** @param actions HTML to show after the date */
+const TIME_FORMAT = { dateStyle: 'medium', timeStyle: 'short' } as const;
+
+const printCode = ({ code }: CodeBlock): string => `<pre tabindex="0"><code>${escapeHtml(code)}</code></pre>`;
+
+/** @param actions HTML to show after the time */
 function renderNote(note: Note, actions = ''): string {
-  const day = note.at === '' ? '' : ` · ${formatDay(note.at)}`;
-  const heading = `<p class="muted"><strong>${escapeHtml(describeNote(note))}</strong>${day}${actions}</p>`;
-  const text = note.text === '' ? '' : `<p dir="auto">${escapeHtml(formatNoteText(note.text))}</p>`;
+  const time = note.at === '' ? '' : ` · ${new Date(note.at).toLocaleString('en-US', TIME_FORMAT)}`;
+  const heading = `<p class="writer muted"><strong>${escapeHtml(describeNote(note))}</strong>${time}${actions}</p>`;
+  const text =
+    note.text === '' ? '' : `<div class="remark-text" dir="auto">${printHtml(buildNoteText(note), printCode)}</div>`;
   return `<div class="remark${note.isOpen ? ' open-flag' : ''}">${heading}${text}</div>`;
 }
 
@@ -47,12 +53,16 @@ export function renderUnreadReplies(replies: readonly Note[]): string {
 }
 
 /**
+ * Renders the notes, and the place for the reply box.
  * @param client the user's, whose own notes can be erased
- * @returns an empty string if there are only open flags that the user can't erase, which the banner has already
  */
 export function renderConversation({ notes, omitted }: EntryNotes, selected: SelectedEntry, client: string): string {
-  if (omitted === 0 && notes.every((note) => note.isOpen && !canErase(note, client))) return '';
   const entry = toSelectedEntry(selected);
+  const draft = `${selected.entry.origin}/${selected.entry.first_id ?? selected.entry.id}`;
+  const replyBox = `<div id="${REPLY_BOX_ID}" data-draft="${escapeHtml(draft)}"></div>`;
+  // The banner has the open flags already.
+  if (omitted === 0 && notes.every((note) => note.isOpen && !canErase(note, client)))
+    return `<section class="conversation">${replyBox}</section>`;
 
   const parts = [`<h2 id="${CONVERSATION_ID}">${getNotesHeading(notes)}</h2>`];
   if (omitted > 0) {
@@ -63,7 +73,7 @@ export function renderConversation({ notes, omitted }: EntryNotes, selected: Sel
     const eraseLink = canErase(note, client) ? ` · ${renderEraseLink(entry, note)}` : '';
     parts.push(renderNote(note, eraseLink));
   }
-  parts.push(`<p><a href="${toCommandHref(CONVERSATION_COMMANDS.reply, entry)}">Write a reply…</a></p>`);
+  parts.push(replyBox);
   return `<section class="conversation">${parts.join('\n')}</section>`;
 }
 

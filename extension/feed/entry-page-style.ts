@@ -95,10 +95,34 @@ section.related li { padding: 1px 0; }
 section.related strong { color: var(--vscode-foreground); }
 section.related:not(.related + *), section.conversation { margin-top: 28px; border-top: 1px solid var(--rule, var(--vscode-panel-border)); }
 section.conversation h2 { margin: 16px 0 8px; font-size: 1.1em; }
-.remark { margin: 10px 0; padding-left: 12px; border-left: 2px solid var(--vscode-textLink-foreground); }
+.conversation { --frame: color-mix(in srgb, var(--vscode-foreground) 20%, transparent); }
+/* A note's text stays inside its frame, so that it can't imitate the line that says who wrote another. */
+.remark { margin: 10px 0; border: 1px solid var(--frame); border-radius: 4px; overflow: hidden; }
 .remark.open-flag { border-color: var(--vscode-editorWarning-foreground); }
-.remark p { margin: 1px 0; }
-.remark strong { color: var(--vscode-foreground); }
+.remark > .writer { margin: 0; padding: 4px 12px; background: color-mix(in srgb, var(--vscode-foreground) 7%, transparent); }
+.writer strong { color: var(--vscode-foreground); }
+.remark-text { padding: 0 12px; overflow: hidden; white-space: pre-wrap; }
+.remark-text :is(ul, ol, pre, blockquote, .wide) { margin: 8px 0; }
+.remark-text :is(ul, ol) { padding-left: 2em; }
+.remark-text li > :is(ul, ol) { margin: 0; }
+.remark-text blockquote { padding: 0 12px; border-left: 3px solid var(--frame); background: none; }
+.remark-text .wide { overflow-x: auto; }
+.remark-text table { border-collapse: collapse; overflow-wrap: normal; }
+.remark-text :is(th, td) { padding: 3px 10px; border: 1px solid var(--frame); }
+/* A long reply must not push the other cards out of view. */
+div.conversation .remark-text { max-height: 24em; overflow-y: auto; }
+
+.reply-box { position: relative; margin-top: 16px; scroll-margin: 24px; }
+.reply-box textarea { display: block; box-sizing: border-box; width: 100%; min-height: 5.5em; max-height: 60vh; field-sizing: content; padding: 8px 12px; resize: vertical; font: inherit; color: var(--vscode-input-foreground); background: var(--vscode-input-background); border: 1px solid var(--vscode-input-border, var(--frame)); border-radius: 4px; }
+.reply-box textarea:focus { outline: 1px solid var(--vscode-focusBorder); outline-offset: -1px; }
+.reply-box textarea::placeholder { color: var(--vscode-input-placeholderForeground); }
+.reply-box .footer { display: flex; gap: 16px; align-items: center; justify-content: space-between; margin-top: 8px; }
+.reply-box .footer span { font-size: 0.92em; }
+.reply-box .problem { margin: 0; white-space: pre-wrap; color: var(--vscode-errorForeground); }
+.reply-box .problem:not(:empty) { margin-top: 8px; }
+#mention-list { position: absolute; z-index: 1; min-width: 200px; margin: 2px 0 0; padding: 2px; list-style: none; scroll-margin: 8px; color: var(--vscode-editorSuggestWidget-foreground); background: var(--vscode-editorSuggestWidget-background); border: 1px solid var(--vscode-editorSuggestWidget-border); border-radius: 4px; box-shadow: 0 2px 8px var(--vscode-widget-shadow); }
+#mention-list li { padding: 2px 10px; cursor: pointer; }
+#mention-list [aria-selected='true'] { color: var(--vscode-editorSuggestWidget-selectedForeground); background: var(--vscode-editorSuggestWidget-selectedBackground); outline: 1px dotted var(--vscode-contrastActiveBorder, transparent); }
 
 .hljs-keyword, .hljs-literal, .hljs-type, .hljs-name, .hljs-built_in, .hljs-section { color: var(--vscode-textLink-foreground); }
 .hljs-attr, .hljs-attribute, .hljs-variable, .hljs-template-variable { color: var(--vscode-symbolIcon-variableForeground); }

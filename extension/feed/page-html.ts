@@ -1,8 +1,7 @@
-/** The frame, style and escaping that the extension's pages share. Imports only types from `vscode`. */
+/** The frame, style and escaping that the extension's pages share. Does not import `vscode`. */
 
 import { randomUUID } from 'node:crypto';
 import { Marked } from 'marked';
-import type { WebviewPanel } from 'vscode';
 import { escapeInvisible, escapeLine } from '../../core/model/entry/untrusted-text';
 import { escapeHtml } from '../../core/reading/page/print-html';
 import { sanitizeInlineMarkdown, sanitizeMarkdown } from './entry-markdown';
@@ -81,7 +80,7 @@ button:hover { background: var(--vscode-button-hoverBackground); }
 button:disabled { opacity: 0.5; cursor: default; }
 `;
 
-/** A script's code, or the address of the one that draws diagrams, with any code to run after it. */
+/** A script's code, or the address of the one that draws diagrams, with any code to run before it. */
 type PageScript = string | { readonly url: string; readonly code?: string | undefined };
 
 /** Wraps HTML in a document that can't load anything, or run any script but the given one. */
@@ -92,8 +91,8 @@ export function toHtmlDocument(body: string, script?: PageScript, style = ''): s
 
   const code = typeof script === 'object' ? script.code : script;
   let scriptTags = '';
-  if (typeof script === 'object') scriptTags += `<script nonce="${nonce}" src="${escapeHtml(script.url)}"></script>`;
   if (code !== undefined) scriptTags += `<script nonce="${nonce}">${code}</script>`;
+  if (typeof script === 'object') scriptTags += `<script nonce="${nonce}" src="${escapeHtml(script.url)}"></script>`;
 
   return `<!DOCTYPE html>
 <html lang="en">
@@ -107,23 +106,4 @@ ${body}
 ${scriptTags}
 </body>
 </html>`;
-}
-
-/**
- * Returns a function that shows HTML in the panel until the panel is closed. It skips unchanged HTML, because each
- * change reloads the page.
- * @param prepare is called before each change, and returns the page's script
- */
-export function createPageWriter(
-  panel: WebviewPanel,
-  prepare?: (body: string) => PageScript | undefined,
-): (body: string) => void {
-  let shownBody = '';
-  let isDisposed = false;
-  panel.onDidDispose(() => (isDisposed = true));
-  return (body) => {
-    if (isDisposed || body === shownBody) return;
-    shownBody = body;
-    panel.webview.html = toHtmlDocument(body, prepare?.(body));
-  };
 }

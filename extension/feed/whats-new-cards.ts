@@ -45,13 +45,7 @@ const REPLY_COMMAND = CONVERSATION_COMMANDS.reply;
 const DONE_COMMAND = 'ctxHub.feed.markDone';
 const FLAG_COMMAND = 'ctxHub.feed.flag';
 const ANSWER_COMMAND = 'ctxHub.feed.answer';
-const PROMPT_COMMANDS = new Set([
-  REPLY_COMMAND,
-  CONVERSATION_COMMANDS.erase,
-  FLAG_COMMAND,
-  ANSWER_COMMAND,
-  'ctxHub.feed.remove',
-]);
+const PROMPT_COMMANDS = new Set([CONVERSATION_COMMANDS.erase, FLAG_COMMAND, ANSWER_COMMAND, 'ctxHub.feed.remove']);
 const MARK_READ_COMMAND = 'ctxHub.feed.markRead';
 
 /** The page's script presses a card's button when the user presses its key. */

@@ -10,8 +10,9 @@ import { coalesce } from '../common/coalesce';
 import { findHistory } from '../feed/entry-page';
 import { findReader } from '../feed/entry-reader';
 import { parseEntryUri, RULE_PAGE_EDITOR } from '../feed/entry-uri';
+import { LivePage } from '../feed/live-page';
 import { loadConversation } from '../feed/load-conversation';
-import { createPageWriter, markdownToHtml, textToHtml } from '../feed/page-html';
+import { markdownToHtml, textToHtml } from '../feed/page-html';
 import { getPlace, onDidChangePlace } from '../feed/page-places';
 import { createRulePageUri, RULE_PAGE_SCHEME } from '../language/rule-links';
 import { isWithinFolder } from '../language/rules/document-projects';
@@ -88,8 +89,6 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
   }
 
   resolveCustomEditor({ uri }: vscode.CustomDocument, panel: vscode.WebviewPanel): void {
-    panel.webview.options = { enableCommandUris: PAGE_COMMANDS, localResourceRoots: [] };
-
     let shownRule: ShownRule | undefined;
     let drawCount = 0;
     let matches: RulePageContent['matches'];
@@ -98,14 +97,14 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
     const { operations } = this.workspaceRules;
     const cancellation = new vscode.CancellationTokenSource();
 
-    const show = createPageWriter(panel);
+    const page = new LivePage(uri, panel, { commands: PAGE_COMMANDS });
     const showRule = (): void => {
-      if (shownRule !== undefined) show(renderRulePage({ ...shownRule, matches }));
+      if (shownRule !== undefined) page.show(renderRulePage({ ...shownRule, matches }));
     };
     const showInsteadOfRule = (html: string): void => {
       shownRule = undefined;
       searchKey = undefined;
-      show(html);
+      page.show(html);
     };
 
     // Run one search at a time, because in a large project, files can be saved faster than it can be searched.

@@ -6,7 +6,7 @@
 import * as vscode from 'vscode';
 import { isPlaceholder } from '../../core/model/context-files/fields';
 import { EarlyText, type TakeEarlyText } from '../common/early-text';
-import { type ListNames, showMentionHints } from '../common/mention-hints';
+import { type ListNames, MentionHints } from '../common/mention-hints';
 import { setContext } from '../common/vscode-helpers';
 import type { SavedEntry } from './saved-entry';
 
@@ -92,9 +92,9 @@ export class EarlyTyping {
     return new Promise((resolve) => {
       inputBox.onDidHide(() => resolve(undefined));
       inputBox.onDidChangeValue(() => (inputBox.validationMessage = undefined));
-      showMentionHints(inputBox, listNames);
+      const mentions = new MentionHints(inputBox, listNames);
       inputBox.onDidAccept(() => {
-        if (!inputBox.busy) this.acceptTitle(resolve);
+        if (!inputBox.busy && !mentions.complete()) this.acceptTitle(resolve);
       });
     });
   }

@@ -2,8 +2,7 @@
 
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { blankFencedCode } from '../../core/base/code-fence';
-import { findTypedMention } from '../../core/model/entry/mentions';
+import { findMentionAtCursor } from '../../core/model/entry/mention-typing';
 import { isContextFile } from '../common/vscode-helpers';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
@@ -24,18 +23,13 @@ async function findProject(
   return isRecord === true || isContextFile(document) ? project : undefined;
 }
 
-function isInCodeBlock(document: vscode.TextDocument, position: vscode.Position): boolean {
-  const textBefore = document.getText(new vscode.Range(new vscode.Position(0, 0), position));
-  return !blankFencedCode(textBefore).endsWith(textBefore.slice(textBefore.lastIndexOf('@')));
-}
-
 export function provideMentionCompletion(documents: EntryDocuments, projects: WorkspaceProjects): vscode.Disposable {
   const provider: vscode.CompletionItemProvider = {
     async provideCompletionItems(document, position) {
-      const typed = findTypedMention(document.lineAt(position).text.slice(0, position.character));
+      const typed = findMentionAtCursor({ text: document.getText(), cursor: document.offsetAt(position) });
       if (typed === undefined) return undefined;
       const project = await findProject(document, documents, projects);
-      if (project === undefined || isInCodeBlock(document, position)) return undefined;
+      if (project === undefined) return undefined;
 
       const range = new vscode.Range(position.translate(0, -`@${typed}`.length), position);
       const names = await listUserNames(project);

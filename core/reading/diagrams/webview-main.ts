@@ -1,6 +1,6 @@
 /**
- * Draws every `<pre><code class="language-mermaid">` of a VS Code webview, and again when the theme changes. The page's
- * content security policy needs `worker-src blob:` and `img-src data:`. The worker inherits that policy, so it must not
+ * Draws every `<pre><code class="language-mermaid">` of a VS Code webview, and again when the theme or the page changes.
+ * The page's content security policy needs `worker-src blob:` and `img-src data:`. The worker inherits that policy, so it must not
  * have a `connect-src`.
  */
 
@@ -14,17 +14,19 @@ const worker = new DiagramWorker(
   () => new Worker(URL.createObjectURL(new Blob([`(${runDiagramWorker.toString()})()`], { type: 'text/javascript' }))),
 );
 
-const diagrams = [...document.querySelectorAll('pre > code.language-mermaid')].map((code) => {
-  const container = Object.assign(document.createElement('div'), { className: 'diagram' });
-  code.parentElement?.replaceWith(container);
-  return { container, source: code.textContent };
-});
-
+let diagrams: readonly { readonly container: HTMLElement; readonly source: string }[] = [];
 let drawn: { readonly isDark: boolean; readonly controller: AbortController } | undefined;
 
 function drawAll(): void {
+  const newDiagrams = [...document.querySelectorAll('pre > code.language-mermaid')].map((code) => {
+    const container = Object.assign(document.createElement('div'), { className: 'diagram' });
+    code.parentElement?.replaceWith(container);
+    return { container, source: code.textContent };
+  });
+  diagrams = [...diagrams.filter(({ container }) => container.isConnected), ...newDiagrams];
+
   const isDark = document.body.matches('.vscode-dark, .vscode-high-contrast:not(.vscode-high-contrast-light)');
-  if (drawn?.isDark === isDark) return;
+  if (drawn?.isDark === isDark && newDiagrams.length === 0) return;
   drawn?.controller.abort();
   drawn = { isDark, controller: new AbortController() };
   for (const [index, { container, source }] of diagrams.entries())
@@ -33,3 +35,4 @@ function drawAll(): void {
 
 drawAll();
 new MutationObserver(drawAll).observe(document.body, { attributeFilter: ['class'] });
+addEventListener('pagechange', drawAll);

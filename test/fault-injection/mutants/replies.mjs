@@ -6,6 +6,18 @@ const ERASURE = { tests: ['test/security/erased-replies.test.ts'], grep: 'on one
 
 const MUTANTS = [
   {
+    name: "a reply's line reaches the margin of a terminal, where it imitates another user's",
+    tests: ['test/integration/cli/review/reply-text.test.ts'],
+    grep: 'left margin',
+    edits: [['breakLine', 'measure(line) <= width', 'true']],
+  },
+  {
+    name: 'a reply has headings',
+    tests: ['test/unit/core/reading/page/build-note.test.ts'],
+    grep: 'has no heading',
+    edits: [['lexReply', '!BLOCKS_SHOWN_AS_WRITTEN.has(token.type)', 'true']],
+  },
+  {
     name: "a user replies to an entry that they can't read",
     ...WHO_REPLIES,
     edits: [['checkTakesNotes', '!canRead(author.readFilter, version)', 'false']],

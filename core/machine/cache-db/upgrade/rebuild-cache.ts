@@ -11,6 +11,7 @@ import type { Cursor } from '../../../model/protocol/log-line';
 import type { Sqlite } from '../../database/sqlite';
 
 const SHARED_VERSION = 6;
+const SHARED_REPLY_LENGTH = 1_000;
 
 /** The tables whose rows can't be derived from `entries`. */
 const KEPT_TABLES = ['entries', 'copied', 'flags', 'flag_positions', 'notes', 'replies', 'state', 'taken_back'];
@@ -38,6 +39,10 @@ function hasAllNotes(sql: Sqlite, epoch: string, cursor: Cursor): boolean {
   return true;
 }
 
+/** A hub is upgraded before its clients, and 0.13.0 keeps only the start of the longer replies that it then receives. */
+const hasCutReply = (sql: Sqlite): boolean =>
+  sql.all('select text from replies').some(({ text }) => String(text).length === SHARED_REPLY_LENGTH);
+
 /** Records what the cache lacks before its cursor, so that the next sync fetches it. */
 function convertProgress(sql: Sqlite): void {
   const [row] = sql.all('select value from state');
@@ -50,7 +55,7 @@ function convertProgress(sql: Sqlite): void {
     // As after a change of the subscription, the entries stay readable until a full sync replaces them.
     progress['seeded'] = cursor;
     progress['cursor'] = undefined;
-  } else if (cursor !== undefined && !hasAllNotes(sql, epoch, cursor)) {
+  } else if (cursor !== undefined && (!hasAllNotes(sql, epoch, cursor) || hasCutReply(sql))) {
     progress['lacksNotes'] = true;
   }
   sql.run('update state set value = ?', JSON.stringify(progress));

@@ -77,6 +77,31 @@ describe('sharing with teammates', function () {
     await ada.clearToasts();
   });
 
+  it('completes an unfinished mention with Enter in both prompts, and shares with the next Enter', async () => {
+    const { keyboard } = ada.page;
+    const hint = ada.page.getByText('Press Enter to complete @carol-diaz');
+    const hasText = (text: string) =>
+      until(`the prompt has "${text}"`, async () => (await ada.input.inputValue()) === text);
+    await ada.palette('Share a Learning');
+    await ada.page.getByText('Enter a title').waitFor();
+    await keyboard.type('Tokens go to @ca');
+    await hint.waitFor();
+    await keyboard.press('Enter');
+    await hasText('Tokens go to @carol-diaz ');
+    await keyboard.press('Enter');
+
+    await ada.page.locator('.quick-input-title', { hasText: 'Tokens go to' }).waitFor();
+    await keyboard.type('She rotates them. Ask @di');
+    await keyboard.press('Enter');
+    await hasText('She rotates them. Ask @carol-diaz ');
+    await keyboard.type('first.');
+    await keyboard.press('Enter');
+    await until('it is shared whole', () =>
+      logOf(hub).some(({ content }) => content.includes('Ask @carol-diaz first.')),
+    );
+    await ada.clearToasts();
+  });
+
   it('opens the file at a secret if Enter is pressed once more, and shares nothing', async () => {
     const count = logOf(hub).length;
     await ada.palette('Share a Learning');

@@ -141,6 +141,12 @@ function testRebuilding(this: Mocha.Suite): void {
     assert.notDeepEqual(await openCache(file).read(selectFlags), {});
   });
 
+  it('asks for its replies again, if one was cut at the earlier limit', async () => {
+    const file = unpackCache(WITH_REPLIES);
+    await openAsRecorded(file).write((sql) => sql.run('update replies set text = ?', 'x'.repeat(1_000)));
+    assert.equal((await openCache(file).progress())?.lacksNotes, true);
+  });
+
   for (const table of ['notes_state', 'replies_state'])
     for (const change of ['sequence = sequence - 1', "epoch = 'other'"])
       it(`keeps its replies and asks for the rest, if ${table} has ${change}`, async () => {
