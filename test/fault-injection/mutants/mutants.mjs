@@ -781,7 +781,7 @@ export const mutants = [
   {
     name: 'feed: grows without limit',
     tests: ['test/integration/cli/reading/editor-feed.test.ts'],
-    edits: [['pickRows', 'getProjectGroupLimit(layout, name)', 'Infinity']],
+    edits: [['pickRows', 'getBatchLimit(layout, batch)', 'Infinity']],
   },
   {
     name: 'feed: counts an entry as both for you and unread',
