@@ -10,12 +10,12 @@ import { CLOCK_SKEW_LABEL } from '../../core/model/entry/clock-skew';
 import { getKindInfo, getPreviewText } from '../../core/model/entry/entry-kind';
 import { formatEntryName } from '../../core/model/entry/entry-name';
 import { listLabels as listStageLabels } from '../../core/model/entry/entry-warnings';
-import { findMentionLine } from '../../core/model/entry/mentions';
 import { describeNote, describeReplyCount, formatNoteText, type Note } from '../../core/model/entry/notes';
 import { type FeedReader, isChangedRule } from '../../core/model/entry/read-mark';
 import { getStage } from '../../core/model/entry/stage';
 import { getStageNotes, listCredits } from '../../core/model/entry/stage-notes';
 import { toPlainTitle, toSingleLine } from '../../core/model/entry/untrusted-text';
+import { quoteMention } from '../../core/model/lifecycle/audience';
 import { buildEntryLink, type LinkedHub } from '../../core/model/protocol/entry-link';
 import { extractSummary } from '../../core/reading/search/excerpts';
 import { type EntryView, getOriginBeside, type ReceivedView } from '../../core/reading/view/entry-view';
@@ -229,7 +229,7 @@ export function formatMentions(
   for (const [index, { entry, mentions }] of mentioned.entries()) {
     lines.push(rows[index]?.text.trimEnd() ?? '');
     const inText = mentions.find(({ note }) => note === undefined);
-    const line = inText && findMentionLine(entry.content, [inText.name]);
+    const line = inText && quoteMention(inText, entry);
     if (line !== undefined) lines.push(...wrapBelowRow(`> ${toSingleLine(line, MAX_QUOTE_LENGTH)}`, style));
     const notes = mentions.map(({ note }) => note).filter((note) => note !== undefined);
     lines.push(...quoteNewestNotes(entry, notes, style));

@@ -23,11 +23,10 @@ import {
 } from '../../core/client/setup/reader-project';
 import { formatLocalDay } from '../../core/model/context-files/entry-input';
 import { ENTRY_KINDS } from '../../core/model/entry/entry-kind';
-import { findMentionLine } from '../../core/model/entry/mentions';
 import { getNoteNoun, keepNewestNotes } from '../../core/model/entry/notes';
 import { isChangedRule, isMentionRead } from '../../core/model/entry/read-mark';
 import { formatTimeAgo } from '../../core/model/entry/stage-notes';
-import type { Mention } from '../../core/model/lifecycle/audience';
+import { type Mention, quoteMention } from '../../core/model/lifecycle/audience';
 import type { HideNotice } from '../../core/model/protocol/responses';
 import { toReleasedText, toFeedJson, toFlagJson, toRepliesJson } from '../../core/reading/view/entry-json';
 import type { EntryQuery } from '../../core/reading/view/entry-query';
@@ -89,7 +88,7 @@ function toMentionedJson({ entry, mentions }: MentionedEntry, { readMark }: User
     in: mention.note === undefined ? 'entry' : getNoteNoun(mention.note),
     client: mention.client,
     at: mention.at,
-    text: mention.note?.text ?? findMentionLine(entry.content, [mention.name]) ?? title,
+    text: quoteMention(mention, entry) ?? title,
     unread: !isMentionRead(mention, entry, readMark),
   });
   return { id, type, origin, sequence, number, title, mentions: mentions.map(toJson) };

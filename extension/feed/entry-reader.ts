@@ -10,14 +10,16 @@ import { onHubError } from '../../core/base/errors';
 import { Catalog } from '../../core/client/catalog/catalog';
 import { loadCheckoutPages, loadHubPages } from '../../core/client/catalog/guide-pages';
 import { READ_WAIT_MS } from '../../core/client/catalog/hub-guides';
+import { refreshUnsubscribed } from '../../core/client/catalog/user-feed';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { readConnection } from '../../core/client/state/connection-file';
 import type { ProjectPages } from '../../core/documents/guides/guide';
+import type { EntryName } from '../../core/model/entry/entry';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import { readAccess } from '../project/query-access';
 import type { SourceId } from './entry-actions';
-import { loadEntryPage } from './entry-page';
+import { findHistory, loadEntryPage } from './entry-page';
 import type { EntryAddress } from './entry-uri';
 
 export type ReadingProject = Pick<Project, 'id' | 'paths' | 'origin' | 'openCatalog'>;
@@ -36,6 +38,13 @@ export async function findReader(projects: WorkspaceProjects, source: SourceId):
   return { id: source, paths, origin, openCatalog: () => new Catalog({ paths, project: origin, env: process.env }) };
 }
 
+/** No sync brings the changes to an entry that the subscription leaves out, not even the user's own reply. */
+async function refreshIfUnsubscribed(catalog: Catalog, name: EntryName): Promise<void> {
+  const unsubscribed = await catalog.openUnsubscribed().catch(onHubError(() => undefined));
+  if (unsubscribed !== undefined && (await findHistory(unsubscribed, name)) !== undefined)
+    await refreshUnsubscribed(catalog);
+}
+
 /**
  * Loads an entry together with the project through which it is read.
  * @returns `undefined` if it no longer exists
@@ -44,6 +53,7 @@ export async function readEntry(projects: WorkspaceProjects, { source, ...name }
   const reader = await findReader(projects, source);
   const owner = projects.findOwner(source, name.origin);
   const load = async () => reader && loadEntryPage(reader.openCatalog(), name, owner);
+  if (reader !== undefined) await refreshIfUnsubscribed(reader.openCatalog(), name);
   // A search or a citation can find a record before the file watcher does.
   const page = (await load()) ?? (await owner?.refreshRecords().then(load));
   const openFolders = projects.all.map(({ paths }) => paths);

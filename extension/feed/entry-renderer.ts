@@ -12,12 +12,12 @@ import { NO_PAGES, type ProjectPages } from '../../core/documents/guides/guide';
 import { hashEntryPage } from '../../core/machine/files/record-page-hash';
 import { getTitle, type StoredEntry } from '../../core/model/entry/entry';
 import { getEntryKind, getPreviewText } from '../../core/model/entry/entry-kind';
-import { findMentionLine } from '../../core/model/entry/mentions';
 import type { EntryNotes } from '../../core/model/entry/notes';
 import type { ReadMark } from '../../core/model/entry/read-mark';
 import { getStage } from '../../core/model/entry/stage';
 import { toSingleLine } from '../../core/model/entry/untrusted-text';
 import { getSourcePath } from '../../core/model/fields/parse';
+import { type Mention, quoteMention } from '../../core/model/lifecycle/audience';
 import { findReferences, findSuccessorReference } from '../../core/model/lifecycle/references';
 import { formatLabeledTitle } from '../../core/reading/code-links/link-text';
 import type { LinkTarget } from '../../core/reading/page/links';
@@ -314,8 +314,8 @@ async function describePage(
 
 const withoutImage = ({ readImage: _readImage, ...target }: LinkTarget): LinkTarget => target;
 
-function quoteMention(content: string, name: string): string | undefined {
-  const line = findMentionLine(content, [name]);
+function renderMention(mention: Mention, entry: ReceivedView): string | undefined {
+  const line = quoteMention(mention, entry);
   return line && `<blockquote class="quote">${textToHtml(toSingleLine(line, MAX_LISTED_LENGTH))}</blockquote>`;
 }
 
@@ -325,8 +325,8 @@ interface ListOptions {
   readonly mark: ReadMark | undefined;
   /** HTML to show above the text. */
   readonly note: string | undefined;
-  /** The name whose mention must be shown, even if the rest of the text isn't. */
-  readonly mentioned: string | undefined;
+  /** The mention that must be shown, even if the rest of the text isn't. */
+  readonly mentioned: Mention | undefined;
   readonly omitsProject: boolean;
 }
 
@@ -359,8 +359,8 @@ export async function renderListedEntry(
 
   const summary = isLong ? extractSummary(blankFencedCode(shown.content)) : undefined;
   // If only a part of the text is shown, quote the line that mentions the user.
-  const isPartial = isLong || change?.isEnough === true;
-  const quote = isPartial && mentioned !== undefined ? quoteMention(shown.content, mentioned) : undefined;
+  const isPartial = isLong || change?.isEnough === true || mentioned?.proposedContent !== undefined;
+  const quote = isPartial && mentioned !== undefined ? renderMention(mentioned, entry) : undefined;
   return renderListedEntryHtml(
     { parts, links: { resolve, getHref, paths } },
     { href: getHref(entry), summary, change, note: note ?? quote },

@@ -206,10 +206,14 @@ export class FeedController {
     this.view.releaseRows();
     // Answers and replies can be later in the log than the last entry.
     const answers = this.model.markAnswersRead(this.model.forYouRows.map(({ entry }) => entry));
+    // So can a mention in an entry that the subscription leaves out.
+    const asking = this.model.forYouRows.filter(({ mentions }) => mentions !== undefined);
+    const mentioned = this.model.markRead(asking.map(({ entry }) => entry));
     for (const { id } of this.projects.readers) this.model.markReadUpTo(id, lastSequences.get(id) ?? 0);
     await Promise.all([
       ...this.projects.readers.map((project) => this.markHidesRead(project)),
       this.saveAsRead(answers, ({ paths }, read) => markAnswersRead(paths, process.env, read)),
+      this.saveAsRead(mentioned, ({ paths }, entries) => markAsRead(paths, process.env, entries)),
       this.saveAsRead(lastSequences, ({ paths }, sequence) => markReadUpTo(paths, process.env, sequence)),
     ]);
   }

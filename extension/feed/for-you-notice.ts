@@ -3,10 +3,10 @@
 import { abbreviateList, pluralize } from '../../core/base/units';
 import type { MentionId } from '../../core/model/entry/done-mentions';
 import { getPersonName } from '../../core/model/entry/entry';
-import { findMentionLine } from '../../core/model/entry/mentions';
-import { describeReplyCount, type Note } from '../../core/model/entry/notes';
+import { describeReplyCount } from '../../core/model/entry/notes';
 import { isMentionRead } from '../../core/model/entry/read-mark';
 import { toPlainTitle, toSafeName, toSingleLine } from '../../core/model/entry/untrusted-text';
+import { quoteMention } from '../../core/model/lifecycle/audience';
 import type { ReceivedView } from '../../core/reading/view/entry-view';
 import type { FeedReadState } from './feed-model';
 
@@ -14,9 +14,8 @@ import type { FeedReadState } from './feed-model';
 export interface UnreadMessage extends MentionId {
   readonly entry: ReceivedView;
   readonly client: string;
-  readonly note?: Note;
-  /** Set if it mentions the user. */
-  readonly name?: string;
+  readonly isMention: boolean;
+  readonly getQuote: () => string | undefined;
 }
 
 const MAX_TITLE_LENGTH = 60;
@@ -27,11 +26,18 @@ const MAX_LISTED_WRITERS = 3;
 export function listUnreadMessages({ mark, mentioned = [], replied = [] }: FeedReadState): UnreadMessage[] {
   const messages = new Map<number, UnreadMessage>();
   for (const { entry, replies } of replied) {
-    for (const note of replies) messages.set(note.sequence, { ...note, entry, note });
+    for (const note of replies)
+      messages.set(note.sequence, { ...note, entry, isMention: false, getQuote: () => note.text });
   }
   for (const { entry, mentions } of mentioned) {
     const unread = mentions.filter((mention) => !isMentionRead(mention, entry, mark));
-    for (const mention of unread) messages.set(mention.sequence, { ...mention, entry });
+    for (const mention of unread)
+      messages.set(mention.sequence, {
+        ...mention,
+        entry,
+        isMention: true,
+        getQuote: () => quoteMention(mention, entry),
+      });
   }
   return [...messages.values()].sort((a, b) => a.sequence - b.sequence);
 }
@@ -40,16 +46,16 @@ const getWriter = ({ client }: UnreadMessage): string => toSafeName(getPersonNam
 
 /** @param otherCount how many more have arrived on the same entry */
 export function describeMessage(message: UnreadMessage, otherCount: number): string {
-  const { entry, note, name } = message;
-  const action = name === undefined ? 'replied to' : 'mentioned you in';
+  const { entry, isMention } = message;
+  const action = isMention ? 'mentioned you in' : 'replied to';
   const others = otherCount === 0 ? '' : ` (and ${otherCount} more)`;
   const heading = `${getWriter(message)} ${action} "${toPlainTitle(entry.title, MAX_TITLE_LENGTH)}"${others}`;
-  const quote = note?.text ?? findMentionLine(entry.content, [name ?? '']);
+  const quote = message.getQuote();
   return quote === undefined ? `${heading}.` : `${heading}: ${toSingleLine(quote, MAX_QUOTE_LENGTH)}`;
 }
 
 export function summarizeMessages(messages: readonly UnreadMessage[]): string {
-  const mentionCount = messages.filter(({ name }) => name !== undefined).length;
+  const mentionCount = messages.filter(({ isMention }) => isMention).length;
   const counts: string[] = [];
   if (mentionCount > 0) counts.push(pluralize(mentionCount, 'mention'));
   if (mentionCount < messages.length) counts.push(describeReplyCount(messages.length - mentionCount));

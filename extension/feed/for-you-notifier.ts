@@ -26,7 +26,7 @@ function isOnActivePage({ entry }: UnreadMessage): boolean {
 }
 
 function show(project: Project, messages: readonly UnreadMessage[]): Promise<void> | undefined {
-  const newest = messages.findLast(({ name }) => name !== undefined) ?? messages.at(-1);
+  const newest = messages.findLast(({ isMention }) => isMention) ?? messages.at(-1);
   if (newest === undefined) return undefined;
   if (messages.some(({ entry }) => entry.sequence !== newest.entry.sequence))
     return showInfo(summarizeMessages(messages), createAction('Open', 'ctxHub.showWhatsNew'));

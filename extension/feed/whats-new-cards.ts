@@ -231,7 +231,7 @@ export class WhatsNewCards implements WhatsNewSource {
       mark: concern?.kind === 'flag' || concern?.kind === 'reply' ? undefined : readMark,
       omitsProject: concern === undefined && namesProject !== true,
       note: renderAnswer(concern),
-      mentioned: mentions?.find(({ note }) => note === undefined)?.name,
+      mentioned: mentions?.find(({ note }) => note === undefined),
     });
   }
 

@@ -572,7 +572,7 @@ export class RunningHub {
         identity.kind === 'client' ? this.deps.openedEngine.hiddenEntries.getHideRevision(identity.project) : undefined,
       ...(archived.length > 0 && { archived }),
       held: findReadableHeldFiles(engine.clients, this.auth.getReadFilter(identity)),
-      mention_state: findMentionState(engine.clients.table, identity),
+      mention_state: findMentionState({ engine, auth: this.auth }, identity),
       identity: toPublicIdentity(identity),
       access: this.auth.access(identity),
       ...(identity.kind === 'client' && hasPermission(identity, 'publish') && { salt: this.getSalt(identity.project) }),

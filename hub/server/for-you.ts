@@ -9,7 +9,6 @@ import type { Request } from '../../core/model/protocol/requests';
 import type { MentionState } from '../../core/model/protocol/responses';
 import { getPersonName } from '../../core/model/protocol/roles';
 import { executeCommand } from '../engine/log-engine';
-import type { ClientTable } from '../state/client-table';
 import { findDoneMentions, indexUsers } from '../state/user-rows';
 import { type LogLine, parseStoredEntry } from '../store/log-reader';
 import type { IndexService } from '../web-data/index-service';
@@ -19,6 +18,8 @@ import type { HubContext } from './hub-context';
 import { createLineFilter } from './line-filter';
 import { canBeMentioned } from './mention-names';
 import type { AdminResponse } from './people-admin';
+
+type UserContext = Pick<HubContext, 'auth' | 'engine'>;
 
 export interface ForYouContext extends HubContext {
   readonly feed: Feed;
@@ -31,16 +32,18 @@ const MAX_RESPONSE_BYTES = MAX_FRAME_BYTES / 2;
 /** How far the clock of the node that received a mention may be ahead of this one's. */
 const MAX_CLOCK_DIFFERENCE_MS = DAY_MS;
 
-/** @returns undefined for a token that isn't a user's, such as an agent's or a repository's */
-function findUserName(caller: Identity): string | undefined {
+/** @returns undefined for an agent's or a repository's token, and for a client whose name no operator has approved */
+function findUserName({ auth }: UserContext, caller: Identity): string | undefined {
   if (caller.credential !== 'client' && caller.credential !== 'machine') return undefined;
+  if (auth.access(caller)?.pending === true) return undefined;
   return caller.person ?? getPersonName(caller.client);
 }
 
 /** Returns what a client needs to work out its user's mentions from its cache. */
-export function findMentionState(table: ClientTable, caller: Identity): MentionState | undefined {
-  const name = findUserName(caller);
+export function findMentionState(context: UserContext, caller: Identity): MentionState | undefined {
+  const name = findUserName(context, caller);
   if (name === undefined) return undefined;
+  const { table } = context.engine.clients;
   const isUser = (otherName: string): boolean => {
     const user = indexUsers(table).get(otherName);
     return user !== undefined && canBeMentioned(user);
@@ -49,13 +52,13 @@ export function findMentionState(table: ClientTable, caller: Identity): MentionS
 }
 
 /** @throws HubError `invalid` for a time that no mention can have yet, because it would never expire */
-export async function storeDoneMentions({ engine }: HubContext, done: DoneMentions, caller: Identity): Promise<void> {
-  const name = findUserName(caller);
-  if (name === undefined) throw new HubError('forbidden', 'Only a user has mentions.');
+export async function storeDoneMentions(context: UserContext, done: DoneMentions, caller: Identity): Promise<void> {
+  const name = findUserName(context, caller);
+  if (name === undefined) throw new HubError('forbidden', 'Only an approved user has mentions.');
   const latestTime = new Date(Date.now() + MAX_CLOCK_DIFFERENCE_MS).toISOString();
   if ([done.up_to ?? '', ...done.mentions.map(({ at }) => at)].some((time) => time > latestTime))
     throw new HubError('invalid', "A mention's time is in the future.");
-  await executeCommand(engine, { kind: 'mentions_done', name, done, at: new Date().toISOString() }, 'applied');
+  await executeCommand(context.engine, { kind: 'mentions_done', name, done, at: new Date().toISOString() }, 'applied');
 }
 
 async function readLines({ engine }: HubContext, sequences: readonly number[], maxBytes: number) {
@@ -78,8 +81,8 @@ export async function listUnsubscribed(
   caller: Identity,
 ): Promise<AdminResponse> {
   const { engine, auth, feed } = context;
-  const name = findUserName(caller) ?? '';
-  const { names = [] } = findMentionState(engine.clients.table, caller) ?? {};
+  const name = findUserName(context, caller) ?? '';
+  const { names = [] } = findMentionState(context, caller) ?? {};
   const projects =
     indexUsers(engine.clients.table)
       .get(name)

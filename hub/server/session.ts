@@ -203,7 +203,7 @@ export class Session {
   /** Tells a listener that its user is done with a mention, perhaps on another machine. No line in the log says so. */
   reportMentions(): void {
     if (!this.watchesMentions || !this.socket.isOpen()) return;
-    const state = findMentionState(this.context.engine.clients.table, this.identity);
+    const state = findMentionState(this.context, this.identity);
     if (JSON.stringify(state) === this.reportedMentions) return;
     this.reportedMentions = JSON.stringify(state);
     this.socket.send(encodeTextFrame(JSON.stringify({ kind: 'mention_state', ...state })));

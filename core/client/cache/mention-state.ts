@@ -23,9 +23,8 @@ import {
 } from '../../model/entry/done-mentions';
 import { getPersonName } from '../../model/entry/entry';
 import { listNamesOf } from '../../model/entry/mentions';
-import type { MentionState } from '../../model/protocol/responses';
+import type { Hello, MentionState } from '../../model/protocol/responses';
 import type { Connection } from '../state/connection-file';
-import type { HubSession } from '../transport/hub-session';
 
 type User = Pick<Connection, 'hub_id' | 'client'>;
 
@@ -98,17 +97,14 @@ export async function claimAnnouncements<Message extends MentionId>(
   return messages.filter((message) => !isDone(message, before.announced) && isDone(message, after.announced));
 }
 
-/** Stores the state in the hub's `hello`, and tells the hub of the mentions that only this machine knows are done. */
-export async function exchangeMentionState(
-  session: Pick<HubSession, 'hello' | 'request'>,
-  env: Env,
-  user: User,
-): Promise<void> {
-  const hubState = session.hello.mention_state;
-  if (hubState === undefined) return;
+/**
+ * Stores the state in the hub's `hello`.
+ * @returns the mentions that are done, if the hub doesn't know all of them
+ */
+export async function receiveMentionState(hello: Hello, env: Env, user: User): Promise<DoneMentions | undefined> {
+  const hubState = hello.mention_state;
+  if (hubState === undefined) return undefined;
   const { done } = await updateMentionState(env, user, hubState);
-  const isHubBehind =
-    done.mentions.some((mention) => !isDone(mention, hubState.done)) ||
-    (done.up_to ?? '') > (hubState.done.up_to ?? '');
-  if (isHubBehind) await session.request({ kind: 'mentions_done', done }, 'mentions_done');
+  const lacksMentions = done.mentions.some((mention) => !isDone(mention, hubState.done));
+  return lacksMentions || (done.up_to ?? '') > (hubState.done.up_to ?? '') ? done : undefined;
 }

@@ -18,7 +18,7 @@ import type { CacheWriter } from './cache-writer';
 import { updateHideNotices } from './hide-notices';
 import { assertNoLostEntries } from './lost-entries';
 import { handBackRetractions } from './lost-retractions';
-import { exchangeMentionState, updateMentionState } from './mention-state';
+import { receiveMentionState, updateMentionState } from './mention-state';
 import type { SyncStatus } from './sync-status';
 
 interface SyncSessionOptions {
@@ -115,17 +115,25 @@ export class SyncSession {
     const isSendOnly = isAwaitingApproval || filter.types?.length === 0;
     status.update({ cursor: isSendOnly ? head : cursor });
 
-    const { env } = outbox.folder;
-    // A failure can wait for the next session, and must not keep entries from arriving.
-    const ignoreFailure = onHubError(() => undefined);
-    await exchangeMentionState(session, env, writer.connection).catch(ignoreFailure);
-    session.onMentionState = async (state) => {
-      await updateMentionState(env, writer.connection, state).catch(ignoreFailure);
-    };
+    await this.shareMentionState();
     session.onMirrorLabels = (changes) => this.trackTask(writer.applyMirrorLabels(changes));
     session.onGuides = (machine) => this.trackTask(connection.save({ guides_machine: machine }));
     if (isSendOnly) return head;
     return session.listen(cursor, filter, (batch) => this.trackTask(this.applyBatch(batch)));
+  }
+
+  /** A failure can wait for the next session, and must not keep entries from arriving. */
+  private async shareMentionState(): Promise<void> {
+    const { session } = this;
+    const { env } = this.options.outbox.folder;
+    const { connection } = this.options.writer;
+    const ignoreFailure = onHubError(() => undefined);
+    session.onMentionState = async (state) => {
+      await updateMentionState(env, connection, state).catch(ignoreFailure);
+    };
+    const done = await receiveMentionState(session.hello, env, connection).catch(ignoreFailure);
+    // Don't wait, because a hub that can't write can still be read.
+    if (done !== undefined) void session.request({ kind: 'mentions_done', done }, 'mentions_done').catch(ignoreFailure);
   }
 
   /** Saves the hub's addresses and features, which its `hello` lists, in the connection file. */

@@ -9,7 +9,7 @@ import { isDone, type MentionId } from '../../model/entry/done-mentions';
 import type { Note } from '../../model/entry/notes';
 import { isAnswerUnread, isMentionRead, listReadAnswers, type ReadMark } from '../../model/entry/read-mark';
 import type { ReceivedView } from '../../reading/view/entry-view';
-import { exchangeMentionState, readMentionState, updateMentionState } from '../cache/mention-state';
+import { readMentionState, updateMentionState } from '../cache/mention-state';
 import { createUnsubscribedCache, findProjectCache, hasNarrowSubscription } from '../cache/project-cache';
 import { loadDoneMark } from '../cache/read-marks';
 import type { ProjectPaths } from '../project/project-directory';
@@ -138,12 +138,12 @@ export async function markMentionsDone(
   mentions: readonly MentionId[],
 ): Promise<HubError | undefined> {
   const connection = await requireConnection(paths, env);
-  await updateMentionState(env, connection, { done: { mentions } });
+  const { done } = await updateMentionState(env, connection, { done: { mentions } });
 
   const { openProjectSession } = await import('../transport/address-failover');
   const { withSession } = await import('../transport/hub-session');
   const opening = openProjectSession({ paths, env }, connection, getWaitMs(env, DONE_TIMEOUT_MS));
-  return withSession(opening, (session) => exchangeMentionState(session, env, connection)).then(
+  return withSession(opening, (session) => session.request({ kind: 'mentions_done', done }, 'mentions_done')).then(
     () => undefined,
     onHubError((error) => error),
   );

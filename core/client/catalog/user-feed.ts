@@ -37,7 +37,7 @@ import { getPersonName } from '../../model/protocol/roles';
 import { type EntryQuery, createEntryTest } from '../../reading/view/entry-query';
 import type { ReceivedView } from '../../reading/view/entry-view';
 import { claimAnnouncements, getMentionStatePath } from '../cache/mention-state';
-import { findProjectCache, hasNarrowSubscription } from '../cache/project-cache';
+import { createUnsubscribedCache, findProjectCache, hasNarrowSubscription } from '../cache/project-cache';
 import { loadReadMark, updateReadMark } from '../cache/read-marks';
 import type { ProjectPaths } from '../project/project-directory';
 import { hasRuleFiles } from '../rules/has-rule-files';
@@ -298,7 +298,7 @@ export async function markManyAsRead(catalog: Catalog, entries: readonly Arrived
   });
 }
 
-/** Creates a function that tells whether a key is that of an entry or answer after a sequence number. */
+/** Creates a function that tells whether a mark still needs a key once it has read up to a sequence number. */
 async function createLaterKeyTest(
   readerProject: ProjectPaths,
   env: Env,
@@ -306,7 +306,13 @@ async function createLaterKeyTest(
 ): Promise<(key: string) => boolean> {
   const cache = await findProjectCache(readerProject, env, () => undefined);
   const entryKeys = new Set(await cache?.entries.read((sql) => selectKeysAfter(sql, sequence)));
-  return (key) => entryKeys.has(key) || isAnswerKeyAfter(key, sequence);
+  if (cache === undefined || !hasNarrowSubscription(cache.connection))
+    return (key) => entryKeys.has(key) || isAnswerKeyAfter(key, sequence);
+
+  // Other projects trust this one's position only for what it subscribes to, but "For you" comes from outside that too.
+  const unsubscribed = createUnsubscribedCache(env, cache.connection).entries;
+  for (const key of (await unsubscribed.read((sql) => selectKeysAfter(sql, 0))) ?? []) entryKeys.add(key);
+  return (key) => entryKeys.has(key) || isAnswerKeyAfter(key, 0);
 }
 
 /** Marks the version with a sequence number as read. A local entry's file doesn't have the ID of its newest version. */
@@ -319,11 +325,8 @@ export async function markVersionRead(readerProject: ProjectPaths, env: Env, seq
 /** Marks everything up to a sequence number as read, which also clears the editor's badge. */
 export async function markReadUpTo(readerProject: ProjectPaths, env: Env, sequence: number): Promise<void> {
   const isLaterKey = await createLaterKeyTest(readerProject, env, sequence);
-  // Other projects trust this position only for what the subscription includes, but replies come from outside it too.
-  const connection = await readConnection(readerProject, env);
-  const keepsAnswers = connection !== undefined && hasNarrowSubscription(connection);
   await updateReadMark(readerProject, env, (readMark) => {
-    const beyond = readMark.beyond.filter((key) => isLaterKey(key) || (keepsAnswers && isAnswerKeyAfter(key, 0)));
+    const beyond = readMark.beyond.filter(isLaterKey);
     return {
       ...mergeReadMarks({ ...readMark, beyond }, { upTo: sequence }),
       lookedAt: new Date().toISOString(),

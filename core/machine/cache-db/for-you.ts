@@ -129,10 +129,7 @@ class ForYouScan {
     const flagNotes = this.entries.listNotes(versions[0]);
     const mentions: Mention[] = [];
 
-    // Only the text that readers get counts, and a draft that was withdrawn or has expired asks nothing.
-    const lifecycle = this.entries.shared.lifecycles.describe(versions);
-    const nameInText = lifecycle.fields.dormant === true ? undefined : names.get(lifecycle.shown.sequence);
-    const textMention = nameInText === undefined ? undefined : findTextMention(lifecycle, nameInText);
+    const textMention = findTextMention(this.entries.shared.lifecycles.describe(versions), names);
     if (textMention !== undefined && textMention.at >= this.oldestTime) mentions.push(textMention);
 
     for (const note of [...flagNotes, ...this.replyQueries.listAt(versions, [...names.keys()])]) {

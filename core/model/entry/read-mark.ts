@@ -83,8 +83,6 @@ export interface News {
   readonly client: string;
   /** The entry's versions since then. A user who has read any of them has seen the news. */
   readonly ids: readonly string[];
-  /** The earlier news that brought the same mentions, as before the entry was merged or finished. */
-  readonly mentionedIn?: readonly Pick<StoredEntry, 'id' | 'sequence'>[];
   /** Set if the news is that a proposal or a draft was accepted. */
   readonly isAcceptance?: true;
   /** Set if the entry has only been replaced, which the row of this successor says too. */
@@ -166,13 +164,11 @@ export const isAnswerUnread = (
  * entry's news is still unread.
  */
 export function isMentionRead(
-  mention: { readonly sequence: number; readonly note?: object },
-  entry: ArrivedEntry,
+  { sequence, versionIds }: { readonly sequence: number; readonly versionIds?: readonly string[] },
+  entry: EntryPlace,
   mark: ReadMark,
 ): boolean {
-  if (mention.note !== undefined) return !isAnswerUnread({ sequence: mention.sequence, entry }, mark);
-  if (hasReadPast(mark, mention.sequence, entry)) return true;
-  const { ids = [], mentionedIn = [] } = entry.news ?? {};
-  const versionIds = [...ids, ...mentionedIn.map(({ id }) => id)];
+  if (versionIds === undefined) return !isAnswerUnread({ sequence, entry }, mark);
+  if (hasReadPast(mark, sequence, entry)) return true;
   return versionIds.some((id) => mark.beyond.includes(entryKey({ origin: entry.origin, id })));
 }

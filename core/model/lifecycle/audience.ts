@@ -2,9 +2,10 @@
 
 import { isBacklog } from '../entry/backlog';
 import { type DoneMentions, isDone, type MentionId } from '../entry/done-mentions';
+import { findMentionLine, listMentioningParagraphs } from '../entry/mentions';
 import { isNoteBy, type Note } from '../entry/notes';
 import { isRepositoryClient } from '../entry/untrusted-text';
-import type { Lifecycle } from './lifecycle';
+import type { Lifecycle, Version } from './lifecycle';
 
 export interface Mention extends MentionId {
   /** The name after its `@`. */
@@ -13,6 +14,10 @@ export interface Mention extends MentionId {
   readonly client: string;
   /** The reply, flag or answer that has it. Absent if it is in the entry's text. */
   readonly note?: Note;
+  /** For a mention in the text, the entry's versions since then. A user who has read any of them has read it. */
+  readonly versionIds?: readonly string[];
+  /** Set if it is in a change to the text that isn't in effect yet. */
+  readonly proposedContent?: string;
 }
 
 /** What ties a user to an entry's conversation. */
@@ -50,19 +55,45 @@ export function isReplyFor(reply: Note, involvement: Involvement, reader: Recipi
   return isOwner(involvement, reader) || reply.sequence > firstNoteSequence;
 }
 
-/**
- * Finds the version that brought the mentions in an entry's text. A later one that only merges, finishes or replaces
- * the entry doesn't ask again.
- * @returns undefined if the text came with an import
- */
-export function findTextMention({ versions, shown, news }: Lifecycle, name: string): Mention | undefined {
-  if (news === undefined) return undefined;
-  const sequence = Math.min(shown.sequence, news.sequence, news.mentionedIn?.[0]?.sequence ?? Infinity);
-  const version = versions.find((candidate) => candidate.sequence === sequence);
-  if (version?.received_at === undefined || isBacklog(version)) return undefined;
-  const client = sequence === news.sequence && news.successor === undefined ? news.client : version.client;
-  return { sequence, at: version.received_at, name, client: client ?? '' };
+/** Finds the version that brought a text's mentions. One that only merges or finishes the entry doesn't ask again. */
+function findFirstAsking(versions: readonly Version[], text: Version): Version {
+  if (versions.length === 1) return text;
+  const paragraphs = listMentioningParagraphs(text.content);
+  const hasThem = ({ content }: Version): boolean => {
+    const ownParagraphs = new Set(listMentioningParagraphs(content));
+    return paragraphs.every((paragraph) => ownParagraphs.has(paragraph));
+  };
+  return versions.find((version) => version === text || (!isBacklog(version) && hasThem(version))) ?? text;
 }
+
+/**
+ * Finds a user's mention in an entry's text, or in an open proposal to change that text.
+ * @param names the name by which a version mentions the user, by the version's position in the log
+ */
+export function findTextMention(lifecycle: Lifecycle, names: ReadonlyMap<number, string>): Mention | undefined {
+  const { versions, shown, news, fields } = lifecycle;
+  // An import asks nothing, and neither does a draft that was withdrawn or has expired.
+  if (news === undefined || fields.dormant === true) return undefined;
+  const proposal = versions.find(({ sequence }) => sequence === news.sequence && sequence > shown.sequence);
+  const text = proposal !== undefined && names.has(proposal.sequence) ? proposal : shown;
+  const name = names.get(text.sequence);
+  if (name === undefined) return undefined;
+
+  const first = findFirstAsking(versions, text);
+  if (first.received_at === undefined || isBacklog(first)) return undefined;
+  return {
+    sequence: first.sequence,
+    at: first.received_at,
+    name,
+    client: (first.sequence === news.sequence ? news.client : first.client) ?? '',
+    versionIds: versions.filter(({ sequence }) => sequence >= first.sequence).map(({ id }) => id),
+    ...(text === proposal && { proposedContent: text.content }),
+  };
+}
+
+/** Returns a mention's whole note, or its line in the entry's text. A mention in the title has neither. */
+export const quoteMention = (mention: Mention, entry: { readonly content: string }): string | undefined =>
+  mention.note?.text ?? findMentionLine(mention.proposedContent ?? entry.content, [mention.name]);
 
 /** @param lastNoteSequence the position of the user's last reply, flag or answer on the entry, or 0 */
 export const isMentionOpen = (mention: Mention, lastNoteSequence: number, { done }: Recipient): boolean =>

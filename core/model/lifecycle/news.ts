@@ -5,7 +5,6 @@
 
 import { isBacklog, isRepeat } from '../entry/backlog';
 import type { StoredEntry } from '../entry/entry';
-import { hasAtSign, listMentioningParagraphs } from '../entry/mentions';
 import type { News } from '../entry/read-mark';
 import { ACCEPT_TOOL } from '../entry/stage';
 import { getDeclaredStage } from '../entry/status';
@@ -59,21 +58,6 @@ function isAcceptance(versions: Versions, version: Version): boolean {
   return (wasProposed || version.meta?.tool === ACCEPT_TOOL) && getDeclaredStage(version) === 'current';
 }
 
-/** Lists the versions before a position in the log that showed readers every mention in the current text. */
-function listEarlierMentions({ versions, shown }: NewsFacts, position: number): Version[] {
-  if (versions.length === 1 || !hasAtSign(shown.content)) return [];
-  const paragraphs = listMentioningParagraphs(shown.content);
-  const firstInEffect = versions.find(({ meta }) => meta?.draft === undefined)?.sequence ?? Infinity;
-
-  return versions.filter((version) => {
-    // Once an entry has a text in effect, readers get the mentions of that text, and not those of a draft.
-    const wasShown = version.meta?.draft === undefined || version.sequence < firstInEffect;
-    if (version.sequence >= position || !wasShown || !isNewsVersion(version)) return false;
-    const earlierParagraphs = new Set(listMentioningParagraphs(version.content));
-    return paragraphs.every((paragraph) => earlierParagraphs.has(paragraph));
-  });
-}
-
 /**
  * Finds the last thing that has happened to an entry: one of its own versions, or a later claim to replace it.
  * @returns undefined if nothing has happened to the entry since it was imported
@@ -83,11 +67,12 @@ export function findNews(facts: NewsFacts): News | undefined {
   const newsVersion = findNewsVersion(facts);
   const start = (newsVersion ?? shown).sequence;
   const ids = versions.filter(({ sequence }) => sequence >= start).map(({ id }) => id);
-  const toNews = (version: Version): News => {
-    const news = { sequence: version.sequence, at: version.received_at ?? '', client: findSharer(version) ?? '', ids };
-    const mentionedIn = listEarlierMentions(facts, version.sequence).map(({ id, sequence }) => ({ id, sequence }));
-    return mentionedIn.length === 0 ? news : { ...news, mentionedIn };
-  };
+  const toNews = (version: Version): News => ({
+    sequence: version.sequence,
+    at: version.received_at ?? '',
+    client: findSharer(version) ?? '',
+    ids,
+  });
   if (!isNewsVersion(claim)) {
     if (newsVersion === undefined) return undefined;
     return isAcceptance(versions, newsVersion) ? { ...toNews(newsVersion), isAcceptance: true } : toNews(newsVersion);

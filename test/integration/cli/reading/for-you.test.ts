@@ -10,11 +10,20 @@ import { withSession } from '../../../../core/client/transport/hub-session';
 import { filesWith } from '../../../support/files-with';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { ENGINES, MirrorNodes } from '../../../support/mirror-nodes';
+import { replaceText } from '../../../support/mirrored-repository';
 import { operate, projectSession } from '../../../support/people';
 import { isPostgresHere } from '../../../support/postgres-server';
 import { removeTempDirs, start, tempDir, until } from '../../../support/processes';
 import { connect, newProject, succeeded } from '../../../support/projects';
-import { type Folder, joinTeam, openFolder, readExport, startBranch, startProject } from '../../../support/team';
+import {
+  type Folder,
+  joinTeam,
+  mergeBranch,
+  openFolder,
+  readExport,
+  startBranch,
+  startProject,
+} from '../../../support/team';
 import { hasTerminal } from '../../../support/terminal';
 
 interface Feed {
@@ -109,6 +118,22 @@ describe('For you', function () {
     assert.deepEqual(await listOpen(ada), ['@ada, sales needs it.']);
     await ada.print('feed', '--done', 'app/idea');
     assert.deepEqual([await listOpen(ada), (await listReplies(ada)).includes('@ada, sales needs it.')], [[], false]);
+  });
+
+  it("has a mention in a proposed change, which doesn't ask again when it is merged", async () => {
+    const joe = await join(hub, 'joe', 'mail');
+    const kim = await join(hub, 'kim', 'post');
+    await joe.print('add', 'decision', 'Send weekly', '-m', 'On Mondays.', '--id', 'weekly', '--share');
+    startBranch(joe, 'daily');
+    replaceText(joe, '.context/DECISIONS.md', 'On Mondays.', '@kim, is daily fine?');
+    assert.match(succeeded(await joe.run('share', '--changed')).stderr, /Mentions kim/);
+    assert.deepEqual(await listOpen(kim), ['@kim, is daily fine?']);
+
+    await kim.print('feed', '--done', 'mail/weekly');
+    mergeBranch(joe);
+    await joe.print('sync');
+    assert.match(await kim.print('feed'), /\[merged\] Send weekly/);
+    assert.deepEqual(await listOpen(kim), []);
   });
 
   it('counts the mentions that were read before Done existed as done, on every machine', async () => {
@@ -261,6 +286,6 @@ for (const engine of ['one node', ...ENGINES] as const)
       const newMachine = await join(hub, 'bob', 'web');
       assert.deepEqual(await listOpen(newMachine), ['@bob, well?']);
       await laptop.print('sync');
-      assert.deepEqual(await listOpen(newMachine), []);
+      await until('the hub has it', async () => (await listOpen(newMachine)).length === 0);
     });
   });

@@ -64,6 +64,11 @@ describe('mentions', () => {
       const eve = await registerClient(careful, 'alpha', 'eve@desk');
       await registerClient(careful, 'beta', 'max@desk');
       await assert.rejects(askForNames(careful, eve.token), { code: 'forbidden' });
+      const sending = withSession(openSession({ address: careful.address, token: eve.token }), (session) => {
+        assert.equal(session.hello.mention_state, undefined);
+        return session.request({ kind: 'mentions_done', done: { mentions: [] } }, 'mentions_done');
+      });
+      await assert.rejects(sending, { code: 'forbidden' });
       await operate(careful, 'client', 'approve', eve.clientId);
       assert.deepEqual(await askForNames(careful, eve.token), { kind: 'user_names', request: 1, names: ['eve'] });
     } finally {
@@ -138,6 +143,15 @@ describe('mentions', () => {
     for (const { env } of [renee, reneeLi]) env['CTX_WAIT_SECONDS'] = '20';
     assert.match(await renee.print('feed'), /mentions you/);
     assert.doesNotMatch(await reneeLi.print('feed'), /mentions you/);
+  });
+
+  it('an old entry that is shared as an import mentions nobody, and its writer is told of no mention', async () => {
+    const old = await startProject(await joinTeam(hub, 'oda'), 'archive');
+    fs.appendFileSync(path.join(old.cwd, '.context/LEARNINGS.md'), '\n## [2020-01-05] Old\n\nAsk @carol-diaz.\n');
+    assert.doesNotMatch(succeeded(await old.run('share', '--type', 'learning')).stderr, /Mentions/);
+    const feed = await carol.print('feed', '--project', 'archive');
+    assert.match(feed, /Old/);
+    assert.doesNotMatch(feed, /mentions you/);
   });
 
   it('a user who was only invited finds the mention after joining', async () => {

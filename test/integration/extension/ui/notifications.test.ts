@@ -10,6 +10,7 @@ import { type CliProject, connect, newProject, projectAt } from '../../../suppor
 import { story } from '../../../support/story';
 import { json, output } from '../../../support/two-clones';
 import { Driver } from '../support/driver';
+import { writeReply } from '../support/reply-box';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
 
@@ -129,10 +130,10 @@ story('notifications', function () {
     await billing.screenshot('99-notification');
 
     await billing.page.keyboard.press('Control+Shift+A');
-    await billing.answer([['Reply: ', 'Yes, since Monday.']]);
+    await writeReply(billing, 'Yes, since Monday.');
     for (const window of [billing, kiosk]) await showsCount(window, 0);
     assert.match(await output(ada, 'feed'), /bob replied: Yes, since Monday/);
-    await billing.palette('Revert and Close Editor', 'View');
+    await billing.palette('Close Editor', 'View');
   });
 
   it('is one for everything that arrived while no window had the focus', async () => {
@@ -151,6 +152,14 @@ story('notifications', function () {
     for (const window of [billing, kiosk]) assert.deepEqual(await takeNotifications(window), []);
   });
 
+  it("shows the user's own reply on an entry that the subscription leaves out", async () => {
+    await kiosk.webview.locator('.for-you .item', { hasText: 'is that known' }).locator('.open').focus();
+    await kiosk.page.keyboard.press('r');
+    await writeReply(kiosk, 'It is the kiosk.');
+    await kiosk.webview.locator('.remark', { hasText: 'It is the kiosk.' }).waitFor();
+    await showsCount(billing, 2);
+  });
+
   it('stops when the setting is off', async () => {
     await setFocus(kiosk, false);
     await billing.palette('Open User Settings', 'Preferences');
@@ -161,7 +170,7 @@ story('notifications', function () {
     await setting.and(billing.page.locator('.is-configured')).waitFor();
 
     await ask('quiet', 'Builds are cached', '@bob, did you know?');
-    await showsCount(billing, 4);
+    await showsCount(billing, 3);
     assert.deepEqual(await takeNotifications(billing), []);
   });
 });
