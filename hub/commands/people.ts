@@ -109,7 +109,7 @@ async function inviteUser(run: CommandRun<InviteFlags>, name: string): Promise<v
   else if (flags.browser === true) {
     io.stdout(`${inviteCode}\n`);
     io.stderr(
-      `\nSend ${name} this link privately. It signs one browser in to the web UI, with read-only access. It works once, until ${formatUtcTime(expires_at)}.\n`,
+      `\nSend ${name} this link privately. It signs one browser in to the web UI. It works once, until ${formatUtcTime(expires_at)}.\n`,
     );
   } else {
     io.stdout(
@@ -424,7 +424,7 @@ export function addPeopleCommands(hub: Command, context: HubCommandContext): voi
     .option('--from <file>', 'Invite the users listed in a file. Each line has a name and an optional role')
     .option('--role <role>', `One of ${ROLES.join(', ')} (default: writer)`)
     .option('--repository <project>', 'Create a repository token, with which CI shares for this project')
-    .option('--browser', 'Create a one-time link that opens the web UI without ctx, read-only')
+    .option('--browser', 'Create a one-time link that opens the web UI without ctx')
     .option('--agent', 'Create a read-only token for an AI agent or CI job')
     .option('--no-input', 'Never prompt')
     .option('--expires <time>', 'How long the invitation is valid, such as 12h (default: 7d)')

@@ -35,6 +35,8 @@ interface Owner extends StoredToken {
   readonly isJob?: true;
   /** When a web UI session started, in milliseconds. This tells the token's sessions apart. */
   readonly webSessionStartMs?: number;
+  /** Set for a web UI session that started while such sessions couldn't reply. It gains no rights. */
+  readonly isOldWebSession?: boolean;
   /** When a web UI session ends, in milliseconds. */
   readonly webSessionEndMs?: number;
   /** When the token stops working, in RFC 3339 format. Signing in again can extend a user's tokens. */
@@ -54,7 +56,7 @@ export interface MachineIdentity extends Owner {
   readonly kind: 'machine';
   /** `host` is anyone who can read hub.json. No user or machine is stored for it. */
   readonly credential: 'machine' | 'agent' | 'page' | 'host';
-  /** Set for a browser that signed in without ctx. It only reads, whatever its user's role. */
+  /** Set for a browser that signed in without ctx. */
   readonly isBrowser?: true;
   readonly person: string;
   /** The client name for this machine's projects, such as `ada@laptop`. */
@@ -270,7 +272,7 @@ export class Authenticator {
             id,
             digest,
             person,
-            role: 'reader',
+            role,
             client,
             expiresAt,
           };

@@ -5,9 +5,10 @@ import { MAX_FRAME_BYTES } from '../../core/base/limits';
 import { DAY_MS } from '../../core/base/units';
 import { type DoneMentions, NOTHING_DONE } from '../../core/model/entry/done-mentions';
 import { listNamesOf } from '../../core/model/entry/mentions';
+import type { Recipient } from '../../core/model/lifecycle/audience';
 import type { Request } from '../../core/model/protocol/requests';
 import type { MentionState } from '../../core/model/protocol/responses';
-import { getPersonName } from '../../core/model/protocol/roles';
+import { getPersonName, RESERVED_NAMES } from '../../core/model/protocol/roles';
 import { executeCommand } from '../engine/log-engine';
 import { findDoneMentions, indexUsers } from '../state/user-rows';
 import { type LogLine, parseStoredEntry } from '../store/log-reader';
@@ -32,11 +33,18 @@ const MAX_RESPONSE_BYTES = MAX_FRAME_BYTES / 2;
 /** How far the clock of the node that received a mention may be ahead of this one's. */
 const MAX_CLOCK_DIFFERENCE_MS = DAY_MS;
 
-/** @returns undefined for an agent's or a repository's token, and for a client whose name no operator has approved */
+/** @returns undefined for a token that isn't a user's, such as an agent's or a repository's */
+export function getUserName(caller: Identity): string | undefined {
+  if (caller.kind !== 'client' && caller.kind !== 'machine') return undefined;
+  if (!['client', 'machine', 'page'].includes(caller.credential)) return undefined;
+  const name = caller.person ?? getPersonName(caller.client);
+  // The reader token in hub.json can open the web UI too.
+  return caller.credential === 'page' && RESERVED_NAMES.has(name) ? undefined : name;
+}
+
+/** Like {@link getUserName}, but undefined for a client whose name no operator has approved. */
 function findUserName({ auth }: UserContext, caller: Identity): string | undefined {
-  if (caller.credential !== 'client' && caller.credential !== 'machine') return undefined;
-  if (auth.access(caller)?.pending === true) return undefined;
-  return caller.person ?? getPersonName(caller.client);
+  return caller.kind === 'control' || auth.access(caller)?.pending === true ? undefined : getUserName(caller);
 }
 
 /** Returns what a client needs to work out its user's mentions from its cache. */
@@ -49,6 +57,15 @@ export function findMentionState(context: UserContext, caller: Identity): Mentio
     return user !== undefined && canBeMentioned(user);
   };
   return { names: listNamesOf(name, isUser), done: findDoneMentions(table, name, Date.now()) };
+}
+
+/** A user's projects are those that their machines have connected. */
+export function findRecipient(context: UserContext, caller: Identity): Recipient | undefined {
+  const name = findUserName(context, caller);
+  const state = findMentionState(context, caller);
+  if (name === undefined || state === undefined) return undefined;
+  const { clients = [] } = indexUsers(context.engine.clients.table).get(name) ?? {};
+  return { ...state, client: name, projects: clients.map(({ project }) => project) };
 }
 
 /** @throws HubError `invalid` for a time that no mention can have yet, because it would never expire */
@@ -81,14 +98,14 @@ export async function listUnsubscribed(
   caller: Identity,
 ): Promise<AdminResponse> {
   const { engine, auth, feed } = context;
-  const name = findUserName(context, caller) ?? '';
-  const { names = [] } = findMentionState(context, caller) ?? {};
-  const projects =
-    indexUsers(engine.clients.table)
-      .get(name)
-      ?.clients.map(({ project }) => project) ?? [];
   const project = caller.kind === 'client' ? caller.project : undefined;
-  const recipient = { client: name, names, done: NOTHING_DONE, projects };
+  const recipient = {
+    client: '',
+    names: [],
+    projects: [],
+    ...findRecipient(engine.clients.table, caller),
+    done: NOTHING_DONE,
+  };
   const subscription = { types, origins, since, project };
   const found = await context.getSearchIndex().listUnsubscribed(recipient, subscription, auth.getReadFilter(caller));
 

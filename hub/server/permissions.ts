@@ -7,7 +7,7 @@ import { type AccessRule, ADMIN_REQUESTS } from './admin-requests';
 import type { Credential, Identity, SessionIdentity } from './authenticator';
 
 /** Actions that are requested over HTTP rather than in a session, for example by the web UI or a monitoring system. */
-type HttpAction = 'page_entries' | 'page_hub' | 'mcp' | 'similar' | 'guides' | 'figures';
+type HttpAction = 'page_entries' | 'page_hub' | 'page_reply' | 'page_done' | 'mcp' | 'similar' | 'guides' | 'figures';
 type Action = RequestKind | HttpAction;
 
 const READERS = { client: 'reader', machine: 'reader', agent: 'reader', host: 'reader' } as const;
@@ -23,6 +23,8 @@ const ACCESS_RULES: Readonly<Record<Action, AccessRule>> = {
   register: { permissions: { machine: 'reader', admin: 'reader' }, cost: 100 },
   page_entries: { permissions: { page: 'reader' } },
   page_hub: { permissions: { page: 'operator' } },
+  page_reply: { permissions: { page: 'writer' } },
+  page_done: { permissions: { page: 'reader' } },
   // The web UI cookie isn't accepted, because other programs can make a browser send it.
   mcp: { permissions: { client: 'reader', machine: 'reader', agent: 'reader' } },
   similar: { permissions: READERS },

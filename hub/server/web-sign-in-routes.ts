@@ -6,7 +6,7 @@ import { type SignedOut, type SignInOptions, SSO_START_PATH } from '../../core/m
 import type { SignedIn } from '../../core/model/protocol/web-api';
 import { executeCommand } from '../engine/log-engine';
 import { getSender, needsTabSession, type Sender } from '../network/origin-guard';
-import { LINKS_DISABLED, redeemLink } from '../sign-in/browser-link';
+import { LINKS_DISABLED, redeemLink, wasRedeemedBy } from '../sign-in/browser-link';
 import { BrowserSso, createAttempt, parseAttempt } from '../sign-in/browser-sso';
 import type { SignInContext } from '../sign-in/sign-in-context';
 import { SignInError } from '../sign-in/sign-in-error';
@@ -19,6 +19,7 @@ import type { SessionContext } from './session';
 import { recordRejection } from './sign-in-routes';
 import { sendMessagePage, sendRedirect, SHELL_PATH } from './web-ui-files';
 import type { Redemption } from './web-ui-sign-in';
+import { findReplyAccess } from './web-user-requests';
 
 const MAX_BODY_BYTES = 16 * 1024;
 /** The page's address goes into a cookie, and nginx by default accepts only 4 KiB of response headers. */
@@ -64,10 +65,14 @@ export class WebSignInRoutes {
 
   describeUser(identity: SessionIdentity): SignedIn {
     const hub = { hub: this.context.engine.hubId, web_address: this.context.getWebAddress() };
-    if (identity.kind === 'machine') return { ...hub, name: identity.client, operator: identity.role === 'operator' };
-    return identity.kind === 'client'
-      ? { ...hub, name: identity.client, project: identity.project, operator: identity.role === 'operator' }
-      : { ...hub, name: 'operator', operator: true };
+    const replies = findReplyAccess(identity);
+    if (identity.kind !== 'client' && identity.kind !== 'machine')
+      return { ...hub, name: 'operator', operator: true, replies };
+
+    const user = { ...hub, name: identity.client, operator: identity.role === 'operator', replies };
+    if (identity.kind === 'client') return { ...user, project: identity.project };
+    // A single sign-on has an end, and a link's session has none.
+    return identity.isBrowser === true && identity.expiresAt === undefined ? { ...user, needs_link: true } : user;
   }
 
   async signInOrOut(request: IncomingMessage, response: ServerResponse): Promise<Reply> {
@@ -83,6 +88,10 @@ export class WebSignInRoutes {
     if (parameters === undefined) return 413;
     const { code, link } = parameters;
 
+    const signedIn = signIn.identify(request.headers);
+    if (typeof link === 'string' && signedIn !== undefined && wasRedeemedBy(this.context, link, signedIn.id))
+      return this.describeUser(signedIn);
+
     const redemption =
       typeof link === 'string'
         ? await this.redeemLink(link, getSender(gate.guard, request))
@@ -90,9 +99,10 @@ export class WebSignInRoutes {
     if (redemption === undefined) return gate.rejectUnauthenticated(request);
 
     const { identity, cookie, session } = redemption;
-    if (needsTabSession(request.headers)) return { ...this.describeUser(identity), session };
+    const user = this.describeUser({ ...identity, credential: 'page' });
+    if (needsTabSession(request.headers)) return { ...user, session };
     response.setHeader('set-cookie', cookie);
-    return this.describeUser(identity);
+    return user;
   }
 
   startSso(query: URLSearchParams, request: IncomingMessage, response: ServerResponse): Promise<Reply> {

@@ -19,7 +19,7 @@ declare const CTX_PAGE: Readonly<Record<string, { readonly type: string; readonl
  * The paths that return the app shell, such as `/`, `/e/42`, `/g/app/docs/setup.md` and `/projects/app`. Routing within
  * the app happens in the browser.
  */
-export const SHELL_PATH = /^\/(?:e\/\d{1,16}|g\/[\w.-]+\/.+|overview|projects(?:\/[\w.-]+)?|rules|hub|join)?$/;
+export const SHELL_PATH = /^\/(?:e\/\d{1,16}|g\/[\w.-]+\/.+|overview|projects(?:\/[\w.-]+)?|rules|hub|for-you|join)?$/;
 
 const SECURITY_HEADERS = {
   'content-security-policy':

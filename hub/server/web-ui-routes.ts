@@ -23,6 +23,7 @@ import { parseWithSchema } from '../../core/model/protocol/schemas';
 import { SIMILAR_PATH, type SimilarFinder } from '../../core/model/protocol/semantic-search';
 import {
   type EntryDetail,
+  FOR_YOU_PATH,
   BEHIND_HEADER,
   BEHIND_NOTICE,
   type WebQuery,
@@ -43,6 +44,7 @@ import type { IndexService, WebReader } from '../web-data/index-service';
 import { findGuideDetail, listProjectGuides } from '../web-data/query-guides';
 import { ADMIN_REQUESTS, handleAdminRequest, isAdminRequest } from './admin-requests';
 import { findTrustError, type SessionIdentity } from './authenticator';
+import { findRecipient } from './for-you';
 import { answerGuideList, answerGuideRead, answerGuideSearch, MAX_GUIDE_REQUEST_BYTES } from './guide-requests';
 import { listHiddenUpdates } from './hide-reports';
 import {
@@ -63,18 +65,21 @@ import type { SessionContext } from './session';
 import { SIMILAR_REQUEST } from './similar-request';
 import type { WebSignInRoutes } from './web-sign-in-routes';
 import { sendRedirect, serveDiagramScript, serveFile, SHELL_PATH } from './web-ui-files';
+import { requireUserRequest } from './web-user-requests';
 
 /** The path of the diagram worker's script, which includes a hash. */
 declare const CTX_DIAGRAMS_URL: string;
 
 /** The paths that the web UI gets its data from, such as `/v1/entries/42/mentions` and `/v1/projects/app`. */
 const DATA_PATH =
-  /^\/v1\/(page\/sign-in|entries(?:\/\d{1,16}(?:\/mentions)?)?|overview|projects(?:\/[\w.-]+)?|guide|image|rules|hub)$/;
+  /^\/v1\/(page\/sign-in|entries(?:\/\d{1,16}(?:\/mentions)?)?|overview|projects(?:\/[\w.-]+)?|guide|image|rules|hub|for-you)$/;
 const DAY_PATTERN = /^\d{4}-\d{2}-\d{2}$/;
 const WEB_SIGN_IN_PATH = '/v1/page/sign-in';
 const JSON_RPC_PARSE_ERROR = -32_700;
 const MAX_QUERY_LENGTH = 400;
 const MAX_BODY_BYTES = 16 * 1024;
+/** Room for a reply that is far too long, so that its writer is told the limit. */
+const MAX_USER_REQUEST_BYTES = 256 * 1024;
 /** The maximum number of queued queries per user. A browser sends only a few at a time. */
 const MAX_QUEUED_QUERIES = 32;
 /** Through a proxy with HTTP/2, a browser asks for all of a page's images at once. */
@@ -175,8 +180,9 @@ export class WebUiRoutes {
   ): Promise<Reply> {
     const { gate, engine, signIn, auth } = this.context;
     if (path === WEB_SIGN_IN_PATH && request.method !== 'GET') return this.signInRoutes.signInOrOut(request, response);
-    const isAdminPost = path === '/v1/hub' && request.method === 'POST';
-    if (request.method !== 'GET' && !isAdminPost) return allowOnly(response, path === '/v1/hub' ? 'GET, POST' : 'GET');
+    const takesPosts = path === '/v1/hub' || path === FOR_YOU_PATH;
+    const isPost = takesPosts && request.method === 'POST';
+    if (request.method !== 'GET' && !isPost) return allowOnly(response, takesPosts ? 'GET, POST' : 'GET');
 
     const identity = await gate.identify(request);
     if (identity === 503) return 503;
@@ -193,11 +199,12 @@ export class WebUiRoutes {
     const isOperator = hasPermission(identity, 'page_hub');
     if (path === '/v1/hub') {
       if (!isOperator) return 404;
-      if (isAdminPost) return this.administer(identity, request);
+      if (isPost) return this.administer(identity, request);
       return { ...(await this.getOverview()), hidden_updates: listHiddenUpdates(this.context, identity) };
     }
 
     if (!hasPermission(identity, 'page_entries') || auth.access(identity)?.pending === true) return 403;
+    if (isPost) return this.handleUserRequest(identity, request);
     if (path === IMAGE_PATH)
       return this.imageQueue.run(identity.person ?? identity.id, () =>
         sendImage(this.getImages(identity), query, request, response),
@@ -333,6 +340,23 @@ export class WebUiRoutes {
     return handleAdminRequest(this.context, adminRequest, identity, getSender(gate.guard, request));
   }
 
+  /** Handles a reply, or another request that any user may send from the web UI. */
+  private async handleUserRequest(identity: SessionIdentity, request: IncomingMessage): Promise<Reply> {
+    const { auth, gate, rateLimiter } = this.context;
+    const parameters = await readJsonBody(request, MAX_USER_REQUEST_BYTES);
+    if (parameters === undefined) return 413;
+    // The user may have been removed, or have become a reader, while the body was being received.
+    const owner = auth.findOwner(identity);
+    if (owner?.digest !== identity.digest) return 401;
+    const caller = owner.role === 'reader' ? { ...identity, role: owner.role } : identity;
+
+    const userRequest = parseRequest({ ...parameters, request: 0 });
+    if (!isAdminRequest(userRequest)) return 400;
+    requireUserRequest(caller, userRequest.kind);
+    rateLimiter.spend(caller, getRequestCost(userRequest.kind, caller), performance.now());
+    return handleAdminRequest(this.context, userRequest, caller, getSender(gate.guard, request));
+  }
+
   private async runQuery(
     path: string,
     query: URLSearchParams,
@@ -350,6 +374,10 @@ export class WebUiRoutes {
       return query.has('exist') ? { exist: report.sources.length > 0 } : report;
     }
     if (path === '/v1/overview') return this.searchIndex.overview(reader);
+    if (path === FOR_YOU_PATH) {
+      const recipient = findRecipient(this.context, identity);
+      return recipient === undefined ? 404 : this.searchIndex.forYou(recipient, reader);
+    }
 
     // The remaining paths are `/v1/projects/<name>`, `/v1/entries/<name>/mentions`, `/v1/entries/<name>` and
     // `/v1/entries`.

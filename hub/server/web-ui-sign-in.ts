@@ -39,11 +39,11 @@ const OPERATOR_LIFETIME_MS = DAY_MS / 2;
 type Owner = Pick<WebIdentity, 'kind' | 'id'>;
 
 /**
- * Matches `<kind>.<owner ID>.<sign-in time>.<renewal time>.<signature>`. Both times are in base 36. The first group is
- * the text that is signed.
+ * Matches `<kind>.<owner ID>.<sign-in time>.<renewal time>.r.<signature>`. Both times are in base 36. The first group is
+ * the text that is signed. The `r` gives a session its user's role, and stored cookies may lack it.
  */
 const COOKIE_PATTERN =
-  /^((client|machine|browser|admin)\.([0-9a-f]{16})\.([0-9a-z]{1,11})\.([0-9a-z]{1,11}))\.([\w-]{43})$/;
+  /^((client|machine|browser|admin)\.([0-9a-f]{16})\.([0-9a-z]{1,11})\.([0-9a-z]{1,11})(\.r)?)\.([\w-]{43})$/;
 
 /** Returns the tab session that a request carries, if any. */
 export function readTabSession(headers: IncomingHttpHeaders): string | undefined {
@@ -192,9 +192,9 @@ export class WebUiSignIn {
 
   /** Builds the value of a cookie or tab session. */
   private createSession(identity: WebIdentity, signedInAt: number): string {
-    // A browser has its own kind, because a `machine` session gets its user's full role.
     const kind = isBrowser(identity) ? 'browser' : identity.kind;
-    const text = [kind, identity.id, signedInAt.toString(36), Date.now().toString(36)].join('.');
+    const roleMark = identity.isOldWebSession === true ? '' : '.r';
+    const text = [kind, identity.id, signedInAt.toString(36), Date.now().toString(36)].join('.') + roleMark;
     return `${text}.${this.sign(text, identity)}`;
   }
 
@@ -214,7 +214,7 @@ export class WebUiSignIn {
 
   /** Parses and verifies a session. Its owner's sign-in may have expired. */
   private verify(value: string) {
-    const [, text, kind, id = '', signedInText = '', renewedText = '', signature = ''] =
+    const [, text, kind, id = '', signedInText = '', renewedText = '', roleMark, signature = ''] =
       COOKIE_PATTERN.exec(value) ?? [];
     if (text === undefined) return undefined;
     const ownerKind = kind === 'browser' ? 'machine' : (kind as Owner['kind']);
@@ -225,6 +225,9 @@ export class WebUiSignIn {
     const renewedAt = parseInt(renewedText, 36);
     if (identity === undefined || Date.now() - renewedAt > IDLE_TIMEOUT_MS) return undefined;
     const isSignatureValid = timingSafeEqual(Buffer.from(this.sign(text, identity)), Buffer.from(signature));
-    return isSignatureValid ? { identity, signedInAt, renewedAt } : undefined;
+    if (!isSignatureValid) return undefined;
+    if (roleMark !== undefined) return { identity, signedInAt, renewedAt };
+    const role = isBrowser(identity) ? 'reader' : identity.role;
+    return { identity: { ...identity, role, isOldWebSession: true }, signedInAt, renewedAt };
   }
 }

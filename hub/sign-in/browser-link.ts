@@ -31,6 +31,10 @@ export const createBrowserMachine = (now: Date): MachineRecord => ({
   is_browser: true,
 });
 
+/** Whether a link has signed this very browser in. Opening it again then shows nothing suspicious. */
+export const wasRedeemedBy = ({ engine }: SignInContext, secret: string, machineId: string): boolean =>
+  engine.clients.invitation(deriveLinkRecord(secret).id)?.used?.machine === machineId;
+
 /**
  * Redeems a sign-in link, which adds the browser to its user's machines.
  * @returns the new machine's ID, or undefined if the hub doesn't know the link

@@ -41,6 +41,7 @@ import { describeUnsearched, type GuideCoverage, HELD_GUIDE_NOTICE } from '../..
 import type { Cursor } from '../../core/model/protocol/log-line';
 import { canRead, type ReadFilter } from '../../core/model/protocol/read-access';
 import {
+  type ForYouList,
   MAX_SEARCH_RESULTS,
   type EntryLink,
   type EntryList,
@@ -77,6 +78,7 @@ import { createEntryTest, type EntryQuery, type MixedQuery } from '../../core/re
 import type { ReceivedView, EntryView } from '../../core/reading/view/entry-view';
 import { findRetirementReason } from '../../core/reading/view/retirement-reason';
 import { toLinkedParts, toPageHistory, toPageNotes, toWarningRows } from './entry-reports';
+import { listForYouRows } from './for-you-rows';
 import { countGuides, toGuideRows } from './guide-rows';
 import {
   sumByKind,
@@ -419,6 +421,10 @@ export class EntryIndex {
 
   mentions(entry: StoredEntry, reader: IndexReader): Promise<IndexRows> {
     return this.read((sql) => this.projectIndex.listMentioning(createReaderView(sql, reader), entry));
+  }
+
+  forYou(recipient: Recipient, nowMs: number, reader: IndexReader): Promise<Omit<ForYouList, 'incomplete'>> {
+    return this.read((sql) => listForYouRows(sql, createReaderView(sql, reader).entries, recipient, nowMs));
   }
 
   listUnsubscribed(

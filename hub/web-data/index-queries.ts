@@ -335,7 +335,7 @@ function findOpenProposals(
   const proposals = candidates
     .slice(0, MAX_SCANNED_ROWS)
     .map((entry) => entries.describeVersion(entry))
-    .filter(({ stage, dormant }) => (stage === 'proposed' || stage === 'draft') && dormant !== true)
+    .filter(({ stage, dormant }) => stage === 'proposed' && dormant !== true)
     .map(toOverviewRow);
   return { proposals, more_proposals: candidates.length > MAX_SCANNED_ROWS };
 }

@@ -19,6 +19,7 @@ import type { Cursor } from '../../core/model/protocol/log-line';
 import { canRead, type ReadFilter } from '../../core/model/protocol/read-access';
 import type { SimilarFinder } from '../../core/model/protocol/semantic-search';
 import {
+  type ForYouList,
   MAX_SEARCH_RESULTS,
   type EntryList,
   type IndexList,
@@ -190,6 +191,13 @@ export class IndexService {
       entry &&
       this.toIndexList(await this.runQuery(() => this.worker.call('mentions', entry, this.toIndexReader(reader))))
     );
+  }
+
+  async forYou(recipient: Recipient, reader: ReadFilter): Promise<ForYouList> {
+    const list = await this.runQuery(() =>
+      this.worker.call('forYou', recipient, Date.now(), this.toIndexReader(reader)),
+    );
+    return { ...list, incomplete: this.isIncomplete() };
   }
 
   async listUnsubscribed(

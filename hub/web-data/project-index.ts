@@ -184,8 +184,6 @@ export class ProjectIndex {
 export function listChainRows({ shared: { lifecycles } }: EntryReader, version: StoredEntry): readonly ChainRow[] {
   const lifecycle = lifecycles.find(version);
   const chain = lifecycle === undefined ? [] : listReplacementChain(lifecycles, lifecycle);
-  // The chain is a straight line if each link is replaced only by the next one.
-  const isLine = chain.every(({ successors }, index) => successors.every(({ id }) => id === chain[index + 1]?.id));
   return chain.map(({ project: origin, id, number = 0, label, title, stage, date, successors }) => ({
     number,
     label,
@@ -193,7 +191,6 @@ export function listChainRows({ shared: { lifecycles } }: EntryReader, version: 
     date,
     title: toPlainTitle(title),
     sequence: lifecycles.find({ origin, id })?.versions.at(-1)?.sequence ?? number,
-    successor:
-      isLine || successors.length === 0 ? undefined : successors.map((next) => formatEntryName(next)).join(', '),
+    successor: successors.length === 0 ? undefined : successors.map((next) => formatEntryName(next)).join(', '),
   }));
 }

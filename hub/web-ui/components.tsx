@@ -17,6 +17,7 @@ const ICONS = {
   rule: SHIELD,
   guide: 'M3 1.5h6.5L13 5v9.5H3ZM9.5 1.5V5H13M5.5 8.5h5M5.5 11.3h5',
   entries: 'M2 3.5h12M2 8h12M2 12.5h8',
+  'for-you': 'M1.5 9 3.5 3h9l2 6v4h-13ZM1.5 9H5l1 2h4l1-2h3.5',
   projects: 'M2.5 2.5h4.5v4.5H2.5ZM9 2.5h4.5v4.5H9ZM2.5 9h4.5v4.5H2.5ZM9 9h4.5v4.5H9Z',
   rules: SHIELD,
   hub: 'M2.5 2.5h11v4.5h-11ZM2.5 9h11v4.5h-11ZM5 4.8h.1M5 11.3h.1',
@@ -80,7 +81,7 @@ export function Link({ href, current, label, ...props }: RenderableProps<LinkPro
   return <a {...props} href={href} aria-label={label} onClick={onClick} aria-current={current === true || undefined} />;
 }
 
-export const TitleLink = ({ entry }: { readonly entry: EntryLink }): JSX.Element => (
+export const TitleLink = ({ entry }: { readonly entry: Pick<EntryLink, 'sequence' | 'title'> }): JSX.Element => (
   <Link href={entryHref(entry.sequence)}>
     <bdi>{entry.title}</bdi>
   </Link>

@@ -37,6 +37,7 @@ import { OperatorActions } from './dialogs';
 import { EntryBody } from './entry-body';
 import { Row } from './entry-row';
 import { FacetMenu } from './facets';
+import { ForYouSection } from './for-you';
 import { FolderPane } from './guide-folder';
 import { GuidePane, GuideResult } from './guides';
 import { History } from './history';
@@ -263,6 +264,7 @@ function List(): JSX.Element {
           <FacetMenu />
           <ProjectFilter />
           <DateRange />
+          {state.isStart.value ? <ForYouSection /> : null}
           {state.isStart.value ? <StartSections /> : null}
           <Results />
         </>
@@ -330,6 +332,8 @@ function Notices({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   // A flag's warning has only the start of the latest note. If `OpenFlags` shows the whole notes, omit that warning.
   const hasOpenNotes = entry.notes.some(({ open }) => open);
   const warnings = entry.warnings.filter(({ label }) => !(hasOpenNotes && isFlagKind(label)));
+  const laterSuccessor =
+    newerVersion?.replaced && successor === undefined ? entry.history.replaced_by.at(-1) : undefined;
   const isRetired = stage === 'obsolete' && (newerVersion ?? successor) === undefined;
 
   return (
@@ -341,7 +345,12 @@ function Notices({ entry }: { readonly entry: EntryDetail }): JSX.Element {
           <TitleLink entry={newerVersion} />
         </p>
       )}
-      {/* A warning names the successor, if there is one. */}
+      {/* For the newest version, a warning names the successor. */}
+      {laterSuccessor?.number === undefined ? null : (
+        <p class="notice">
+          Replaced by: <TitleLink entry={{ sequence: laterSuccessor.number, title: laterSuccessor.title }} />
+        </p>
+      )}
       {isRetired ? (
         <p class="notice">
           {capitalize(describeStage(entry))}
@@ -474,7 +483,11 @@ function EntryPane(): JSX.Element {
   if (state.isStart.value) return <></>;
   if (entry === undefined) return <section class="entry" aria-label="Entry" />;
   return (
-    <PagePane key={entry?.sequence} label="Entry" actions={entry && <Actions entry={entry} />}>
+    <PagePane
+      key={entry && state.getPageKey(entry.sequence)}
+      label="Entry"
+      actions={entry && <Actions entry={entry} />}
+    >
       {entry === null ? (
         <p class="nothing">
           {state.isLinkRenumbered.value

@@ -44,10 +44,10 @@ export function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSear
           <Highlighted text={row.summary ?? reason ?? passage} />
         </span>
         {row.summary === undefined ? null : <Passage text={passage} />}
-        {rowWarnings.map(({ text }) => (
+        {rowWarnings.map(({ text, link }) => (
           <span key={text} class="warning">
             <Icon name="warning" />
-            <bdi>{text}</bdi>
+            <bdi>{link === undefined ? text : `${text}: ${link.title}`}</bdi>
           </span>
         ))}
       </Link>

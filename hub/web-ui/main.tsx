@@ -12,6 +12,7 @@ import { copyLink } from './copy-link';
 import { CloseButton, Dialog } from './dialogs';
 import { EntriesScreen } from './entries';
 import { Facets } from './facets';
+import { forYouCount, ForYouScreen } from './for-you';
 import { formatFolder } from './guide-folder';
 import { HubScreen } from './hub-dashboard';
 import { ProjectHomePane } from './project-home';
@@ -26,13 +27,18 @@ import { openFragment } from './text-anchors';
 /** Each screen's shortcut is `g` followed by the first letter of its name. */
 const SCREENS = [
   { name: 'Entries', href: '/', screen: 'entries', View: EntriesScreen },
+  { name: 'For you', href: '/for-you', screen: 'for-you', View: ForYouScreen },
   { name: 'Projects', href: '/projects', screen: 'projects', View: ProjectsScreen },
   { name: 'Rules', href: '/rules', screen: 'rules', View: RulesScreen },
   { name: 'Hub', href: '/hub', screen: 'hub', View: HubScreen },
 ] as const;
 
-const listScreens = (): readonly (typeof SCREENS)[number][] =>
-  SCREENS.filter(({ screen }) => screen !== 'hub' || state.currentUser.value?.operator === true);
+function listScreens(): readonly (typeof SCREENS)[number][] {
+  const { operator = false, replies = 'no_user' } = state.currentUser.value ?? {};
+  return SCREENS.filter(
+    ({ screen }) => (screen !== 'hub' || operator) && (screen !== 'for-you' || replies !== 'no_user'),
+  );
+}
 
 /** Whether the sidebar shows a screen. Rules is shown only if there are rules, or while it is open. */
 const isListed = ({ screen }: (typeof SCREENS)[number]): boolean =>
@@ -78,6 +84,7 @@ function Sidebar(): JSX.Element {
               <Link href={href} current={screen === currentScreen}>
                 <Icon name={screen} />
                 {name}
+                {screen === 'for-you' && forYouCount.value > 0 ? <span class="count"> {forYouCount.value}</span> : null}
                 {screen === 'hub' && state.hasProblems.value ? (
                   <span class="dot" role="img" aria-label="needs attention" />
                 ) : null}
@@ -110,7 +117,9 @@ const SHORTCUTS = [
   ['Enter', 'Open the entry'],
   ['Esc', 'Back'],
   ['c', 'Copy the link'],
+  ['r', 'Reply'],
   ['g e', 'Entries'],
+  ['g f', 'For you'],
   ['g p', 'Projects'],
   ['g r', 'Rules'],
   ['g h', 'Hub'],
@@ -153,7 +162,7 @@ function ShortcutsDialog(): JSX.Element {
 
 /** Moves the focus through the entries of a screen that has no selection. */
 function moveFocus(offset: number): void {
-  const links = [...document.querySelectorAll<HTMLElement>('main :is(.index, .brief, .tree) a')];
+  const links = [...document.querySelectorAll<HTMLElement>('main :is(.index, .brief, .tree, .for-you) a')];
   links[Math.max(0, links.indexOf(document.activeElement as HTMLElement) + offset)]?.focus();
 }
 
@@ -204,6 +213,7 @@ function runShortcut(key: string): boolean {
     j: () => moveSelection(1),
     k: () => moveSelection(-1),
     c: copyLink,
+    r: () => document.querySelector<HTMLElement>('.reply-box textarea')?.focus(),
     g: () => (isAfterGoKey = true),
     '/': () => focusOn('#search'),
     '?': () => (state.dialog.value = <ShortcutsDialog />),
@@ -230,6 +240,10 @@ function escapePage(): void {
 
 /** Handles a key, and returns whether it had a meaning. */
 function handleKey({ target, key }: KeyboardEvent): boolean {
+  if (target instanceof HTMLTextAreaElement) {
+    if (key === 'Escape') target.blur();
+    return false;
+  }
   const inField = target instanceof HTMLInputElement;
   const isOnLink = target instanceof Element && target.matches('a, button, summary');
 
@@ -268,13 +282,18 @@ const isCredential = (fragment: string): boolean =>
   fragment.startsWith(LINK_SECRET_PREFIX) ||
   INVITATION_PATTERN.test(fragment);
 
+/** Storage key for an invitation or a sign-in link's secret, which must survive a reload until it is used. */
+const INVITATION_KEY = 'ctx-invitation';
+
 /**
  * Reads the sign-in code from the URL fragment and immediately removes it from the URL. Browsers never send the
  * fragment to a server.
  */
 function takeSignInCode(): string {
   const fragment = location.hash.slice(1);
-  if (fragment === '') return '';
+  const isJoinScreen = state.screen.peek() === 'join';
+  if (fragment === '') return isJoinScreen ? (sessionStorage.getItem(INVITATION_KEY) ?? '') : '';
+  if (isJoinScreen) sessionStorage.setItem(INVITATION_KEY, fragment);
   if (!isCredential(fragment)) {
     openFragment(fragment);
     return '';
@@ -301,6 +320,7 @@ addEventListener('hashchange', () => {
 });
 
 function leaveLinkScreen(): void {
+  sessionStorage.removeItem(INVITATION_KEY);
   linkCode.value = '';
   void state.startApp();
 }
@@ -310,9 +330,10 @@ function Page(): JSX.Element {
   const project = state.openProject.value;
   const openPage = state.selectedEntry.value ?? state.guideResponse.value?.guide;
   const folder = state.openFolder.value;
+  const count = forYouCount.value;
   useEffect(() => {
     const title = currentScreen?.screen === 'entries' ? (openPage?.title ?? (folder && formatFolder(folder))) : project;
-    document.title = `${title ?? currentScreen?.name ?? 'Sign in'} · ctx Hub`;
+    document.title = `${count === 0 ? '' : `(${count}) `}${title ?? currentScreen?.name ?? 'Sign in'} · ctx Hub`;
   });
 
   if (invitation !== undefined) return <InvitationScreen line={invitation} />;

@@ -6,6 +6,7 @@ import { getNotesHeading } from '../../core/model/entry/notes';
 import type { EntryDetail } from '../../core/model/protocol/web-api';
 import { formatLongDate, Icon } from './components';
 import { useTextModule } from './entry-body';
+import { EraseButton, Reply } from './reply';
 import * as state from './state';
 
 /** A note's time and number. An operator needs the number to erase the note. */
@@ -44,40 +45,35 @@ export function OpenFlags({ entry }: { readonly entry: EntryDetail }): JSX.Eleme
   );
 }
 
-/** The web UI is read-only, so this ends by saying how to reply. */
 export function Conversation({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   const { conversation, omitted_from_conversation: omitted } = state.entryWithAllNotes.value ?? entry;
   const hasReplies = conversation.some(({ kind }) => kind === 'reply');
   // The open flags are above the title already. Among replies, they are repeated, because a reply may refer to them.
   const notes = hasReplies ? conversation : conversation.filter(({ open }) => !open);
-  const replyHint = (
-    <p class="note-details">
-      To reply, open this entry in VS Code, or run <code>ctx reply {entry.number ?? entry.sequence} "…"</code>
-    </p>
-  );
-  if (notes.length + omitted === 0)
-    return entry.flags.includes('hidden') ? <></> : <div class="notes">{replyHint}</div>;
+  const isEmpty = notes.length + omitted === 0;
 
+  // The reply box keeps its place in the markup, so that the first note doesn't take its focus away.
   return (
-    <section class="notes" aria-labelledby="notes-heading">
-      <h2 id="notes-heading">{getNotesHeading(notes)}</h2>
+    <section class="notes" aria-label={isEmpty ? 'Replies' : getNotesHeading(notes)}>
+      {isEmpty ? null : <h2>{getNotesHeading(notes)}</h2>}
       {omitted === 0 ? null : (
         <button type="button" class="earlier" onClick={() => state.showAllNotes()}>
           Show {pluralize(omitted, 'earlier note')}
         </button>
       )}
-      <ol>
+      <ol hidden={isEmpty}>
         {notes.map((note) => (
           <li key={note.sequence}>
             <p>
               <strong>{note.summary}</strong>
               <NoteDetails {...note} />
+              <EraseButton note={note} />
             </p>
             {note.text === '' ? null : <NoteText {...note} />}
           </li>
         ))}
       </ol>
-      {replyHint}
+      <Reply entry={entry} />
     </section>
   );
 }

@@ -26,9 +26,9 @@ function CollapsibleRows({ entries: rows, renderDetails }: EntryBriefProps<Overv
 }
 
 function describeRow(row: OverviewRow): JSX.Element {
-  const { origin, label, stage, news_at: newsTime, note } = row;
+  const { origin, label, news_at: newsTime, note } = row;
   const name = label === undefined ? origin : `${origin}/${label}`;
-  const parts = [name, stage === 'draft' && stage, formatShortDate(newsTime ?? getWrittenTime(row)), note];
+  const parts = [name, formatShortDate(newsTime ?? getWrittenTime(row)), note];
   return <bdi>{parts.filter(Boolean).join(' · ')}</bdi>;
 }
 

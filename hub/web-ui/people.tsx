@@ -26,25 +26,47 @@ function CopyField({ name, text }: { readonly name: string; readonly text: strin
   );
 }
 
+const InvitationFields = ({ line }: { readonly line: string }): JSX.Element => (
+  <>
+    <CopyField name="For VS Code" text={buildInvitationLink(line)} />
+    <CopyField name="For a terminal" text={shellCommand`ctx join ${line}`} />
+    {location.protocol === 'https:' ? (
+      <CopyField name="For a browser (with setup steps)" text={`${location.origin}/join#${line}`} />
+    ) : null}
+  </>
+);
+
 /** Creates an invitation. The invite code is shown only once, because the hub stores only the code's digest. */
-async function invite({ name: input = '', role }: Readonly<Partial<Record<string, string>>>): Promise<JSX.Element> {
+async function invite({
+  name: input = '',
+  role,
+  uses,
+}: Readonly<Partial<Record<string, string>>>): Promise<JSX.Element> {
   const name = input.trim();
   const isExistingUser =
     state.hubOverview.peek()?.people.some((person) => person.name === name && person.role !== undefined) === true;
   const options = isExistingUser ? {} : { role: role === 'reader' ? ('reader' as const) : ('writer' as const) };
-  const { line, expires_at, only_here, adopted } = await state.sendAdminRequest('person_invite', { name, ...options });
+  const browser = uses === 'browser';
+  const request = { name, ...options, ...(browser && { browser }) };
+  const {
+    line,
+    expires_at,
+    only_here,
+    adopted,
+    browser: link,
+  } = await state.sendAdminRequest('person_invite', request);
 
   return (
     <>
       <p>
-        Send {name} one of the following. The invitation works once, on one machine, and expires{' '}
-        {formatLongDate(expires_at)}. It won’t be shown again.
+        Send {name}{' '}
+        {browser
+          ? 'this link privately. It works once, in one browser'
+          : 'one of the following. The invitation works once, on one machine'}
+        , and expires {formatLongDate(expires_at)}. It won’t be shown again.
       </p>
-      <CopyField name="For VS Code" text={buildInvitationLink(line)} />
-      <CopyField name="For a terminal" text={shellCommand`ctx join ${line}`} />
-      {location.protocol === 'https:' ? (
-        <CopyField name="For a browser (with setup steps)" text={`${location.origin}/join#${line}`} />
-      ) : null}
+      {browser ? <CopyField name="Sign-in link" text={line} /> : <InvitationFields line={line} />}
+      {link?.warning === undefined || only_here ? null : <p class="notice">{link.warning}</p>}
       {only_here ? (
         <p class="notice">
           This hub listens on localhost only, so the invitation won’t work from other machines. Restart the hub with{' '}
@@ -67,9 +89,18 @@ const InviteDialog = (): JSX.Element => (
       <input name="name" required maxLength={64} placeholder="ada" autocomplete="off" spellcheck={false} />
     </label>
     <fieldset>
+      <legend>They will use</legend>
+      <label>
+        <input type="radio" name="uses" value="ctx" checked /> VS Code or a terminal
+      </label>
+      <label>
+        <input type="radio" name="uses" value="browser" /> Only a browser
+      </label>
+    </fieldset>
+    <fieldset>
       <legend>Access</legend>
       <label>
-        <input type="radio" name="role" value="writer" checked /> Read and share
+        <input type="radio" name="role" value="writer" checked /> Read, reply and share
       </label>
       <label>
         <input type="radio" name="role" value="reader" /> Read only

@@ -65,7 +65,7 @@ export function LinkScreen({
   return (
     <main class="center">
       <h1>You’re invited to {location.hostname}</h1>
-      <p>Read and search your team’s decisions. This link works once, in one browser.</p>
+      <p>Read, search and discuss your team’s decisions. This link works once, in one browser.</p>
       <button type="button" class="main" onClick={send}>
         {isSending.value ? 'Signing in…' : 'Sign in'}
       </button>
@@ -76,6 +76,7 @@ export function LinkScreen({
 export function SignIn(): JSX.Element {
   const options = useSignal<SignInOptions | undefined>(undefined);
   useEffect(() => void state.fetchSignInOptions().then((value) => (options.value = value)), [options]);
+  useEffect(() => state.onSignInElsewhere(() => location.reload()), []);
   const reason = state.signOutReason.value || (options.value?.session_ended === true ? state.SESSION_ENDED : '');
   const errorMessage = useSignal('');
   const codeInput = useRef<HTMLInputElement>(null);
@@ -123,7 +124,7 @@ export function SignOutButton(): JSX.Element {
     isSending.value = false;
     if (isSignedOut) return;
     state.dialog.value = (
-      <Dialog title="You’re still signed in">
+      <Dialog key="failed" title="You’re still signed in">
         <p>The hub isn’t responding. Try again in a moment, or clear this site’s cookies.</p>
         <div class="buttons">
           <CloseButton />
@@ -131,8 +132,23 @@ export function SignOutButton(): JSX.Element {
       </Dialog>
     );
   };
+
+  const ask = (): void => {
+    state.dialog.value = (
+      <Dialog title="Sign out?">
+        <p>To sign in again, you’ll need a new link from a hub operator.</p>
+        <div class="buttons">
+          <CloseButton>Cancel</CloseButton>
+          <button type="button" class="main" onClick={() => void send()}>
+            Sign out
+          </button>
+        </div>
+      </Dialog>
+    );
+  };
+  const needsLink = state.currentUser.value?.needs_link === true;
   return (
-    <button type="button" disabled={isSending.value} onClick={() => void send()}>
+    <button type="button" disabled={isSending.value} onClick={needsLink ? ask : () => void send()}>
       {isSending.value ? 'Signing out…' : 'Sign out'}
     </button>
   );

@@ -1,4 +1,4 @@
-/** What the first screen has besides the search: the projects, the recent decisions and learnings, and the open items. */
+/** What the first screen has besides the search: the projects, the recent entries, and the open items. */
 
 import type { JSX } from 'preact';
 import { formatContents, Link } from './components';
@@ -9,17 +9,17 @@ import * as state from './state';
 
 const MAX_PROJECTS = 12;
 
-function RecentLearnings(): JSX.Element {
-  const learnings = state.recentLearnings.value;
-  if (learnings.length === 0) return <></>;
+function RecentEntries({ kind }: { readonly kind: state.RecentKind }): JSX.Element {
+  const rows = state.listRecent(kind);
+  if (rows.length === 0) return <></>;
   return (
-    <section aria-label="Recent learnings">
+    <section aria-label={`Recent ${kind}s`}>
       <div class="above">
-        <h2>Recent learnings</h2>
-        <Link href={state.listHref({ type: 'learning' })}>All learnings</Link>
+        <h2>Recent {kind}s</h2>
+        <Link href={state.listHref({ type: kind })}>All {kind}s</Link>
       </div>
       <ul>
-        {learnings.map((row) => (
+        {rows.map((row) => (
           <Row key={row.sequence} row={row} isSearch={false} />
         ))}
       </ul>
@@ -56,7 +56,7 @@ export function StartSections(): JSX.Element {
         </ul>
       </section>
       <div class="columns">
-        {/* Without decisions, the screen lists the newest entries of all types, which include the learnings. */}
+        {/* Without decisions, the screen lists the newest entries of all types instead. */}
         {decisions.length === 0 ? null : (
           <div class="recent">
             <section aria-label="Recent decisions">
@@ -76,7 +76,8 @@ export function StartSections(): JSX.Element {
                 ))}
               </ul>
             </section>
-            <RecentLearnings />
+            <RecentEntries kind="convention" />
+            <RecentEntries kind="learning" />
           </div>
         )}
         <OpenItems />

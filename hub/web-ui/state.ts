@@ -14,7 +14,12 @@ import { ID_PARAM, LATEST_PARAM, SECTION_PARAM } from '../../core/model/protocol
 import type { Request } from '../../core/model/protocol/requests';
 import type { HubResponse } from '../../core/model/protocol/responses';
 import type * as page from '../../core/model/protocol/web-api';
-import { BEHIND_HEADER, TAB_SESSION_HEADER, TAB_SESSION_PROTOCOL } from '../../core/model/protocol/web-api';
+import {
+  BEHIND_HEADER,
+  FOR_YOU_PATH,
+  TAB_SESSION_HEADER,
+  TAB_SESSION_PROTOCOL,
+} from '../../core/model/protocol/web-api';
 import { savePlace, stopReturning } from './place';
 
 /* Routing. Every UI state has its own URL. */
@@ -28,6 +33,9 @@ const currentUrl = signal(new URL(location.href));
  * has moved.
  */
 export const isPageFocusDue = signal(true);
+
+/** A link from elsewhere to one version stays on it. Any other open page follows its entry. */
+const pinnedPath = currentUrl.peek().searchParams.has(LATEST_PARAM) ? undefined : location.pathname;
 
 /**
  * Goes to a URL within the web UI.
@@ -48,7 +56,7 @@ addEventListener('popstate', () => {
   currentUrl.value = new URL(location.href);
 });
 
-const SCREENS = ['entries', 'projects', 'rules', 'hub', 'join'] as const;
+const SCREENS = ['entries', 'projects', 'rules', 'hub', 'for-you', 'join'] as const;
 export const screen = computed(
   () => SCREENS.find((name) => name === currentUrl.value.pathname.split('/')[1]) ?? 'entries',
 );
@@ -174,17 +182,19 @@ const getEntryPath = (sequence: number | ''): string => `${ENTRIES_PATH}/${seque
 /** The signed-in user, or null if no user is signed in. */
 export const currentUser = responseFor<page.SignedIn>(SIGN_IN_PATH);
 export const entryList = responseFor<page.EntryList>(ENTRIES_PATH);
-const DECISIONS_PATH = `${ENTRIES_PATH}?kind=decision`;
-const decisionList = responseFor<page.EntryList>(DECISIONS_PATH);
-const LEARNINGS_PATH = `${ENTRIES_PATH}?kind=learning`;
-const learningList = responseFor<page.EntryList>(LEARNINGS_PATH);
-const MAX_RECENT_DECISIONS = 8;
-const MAX_RECENT_LEARNINGS = 5;
+/** How many entries of each kind the first screen lists. */
+const RECENT_COUNTS = { decision: 8, convention: 5, learning: 5 } as const;
+export type RecentKind = keyof typeof RECENT_COUNTS;
+const getRecentPath = (kind: string): string => `${ENTRIES_PATH}?kind=${kind}`;
 /** Lists the current entries for the first screen. One with a warning, such as a draft retirement, is only in the timeline. */
-const listCurrentRows = (list: page.EntryList | null | undefined): page.EntryList['rows'] =>
-  (list?.rows ?? []).filter(({ stage, warnings }) => stage === 'current' && warnings.length === 0);
-export const recentDecisions = computed(() => listCurrentRows(decisionList.value).slice(0, MAX_RECENT_DECISIONS));
-export const recentLearnings = computed(() => listCurrentRows(learningList.value).slice(0, MAX_RECENT_LEARNINGS));
+export function listRecent(kind: RecentKind): page.EntryList['rows'] {
+  const { rows = [] } = (responses.value.get(getRecentPath(kind)) as page.EntryList | null | undefined) ?? {};
+  return rows
+    .filter(({ stage, warnings }) => stage === 'current' && warnings.length === 0)
+    .slice(0, RECENT_COUNTS[kind]);
+}
+export const recentDecisions = computed(() => listRecent('decision'));
+export const forYou = responseFor<page.ForYouList>(FOR_YOU_PATH);
 export const projects = responseFor<readonly page.ProjectRow[]>('/v1/projects');
 const getProjectPath = (project = ''): string => `/v1/projects/${project}`;
 export const projectHome = computed(
@@ -283,6 +293,9 @@ export const dialog = signal<JSX.Element | undefined>(undefined);
 const LAST_SEEN_KEY = 'ctx-seen';
 const lastSeenSequence = Number(localStorage.getItem(LAST_SEEN_KEY) ?? Infinity);
 export const isNew = (row: page.EntryRow): boolean => (row.news_sequence ?? 0) > lastSeenSequence;
+
+/** Starts the storage keys of the replies that weren't sent yet. */
+export const DRAFT_KEY_PREFIX = 'ctx-reply ';
 
 /** Storage key for the tab session, which the hub gives to a browser that can't keep the cookie. */
 const TAB_SESSION_KEY = 'ctx-session';
@@ -428,15 +441,13 @@ async function loadList(): Promise<void> {
   listRequest = new AbortController();
   const { signal } = listRequest;
   const query = toApiQuery(filters.peek());
-  const [list, decisions, learnings] = await Promise.all([
-    getJson<page.EntryList>(ENTRIES_PATH + query, signal),
-    query === '' ? getJson<page.EntryList>(DECISIONS_PATH, signal) : undefined,
-    query === '' ? getJson<page.EntryList>(LEARNINGS_PATH, signal) : undefined,
-  ]);
+  const recentPaths = Object.keys(RECENT_COUNTS).map(getRecentPath);
+  const [list, ...recentLists] = await Promise.all(
+    [ENTRIES_PATH + query, ...(query === '' ? recentPaths : [])].map((path) => getJson<page.EntryList>(path, signal)),
+  );
   if (!list || signal.aborted || currentUser.peek() === null) return;
 
-  storeResponse(DECISIONS_PATH, decisions);
-  storeResponse(LEARNINGS_PATH, learnings);
+  for (const [index, path] of recentPaths.entries()) storeResponse(path, recentLists[index]);
   const { first, incomplete } = list;
   if (first !== undefined) storeResponse(getEntryPath(first.sequence), first);
   if (first !== undefined && query === '') localStorage.setItem(LAST_SEEN_KEY, String(first.last));
@@ -454,7 +465,8 @@ async function loadList(): Promise<void> {
   pendingAction = undefined;
 
   // The hub is still indexing, so ask again, unless another request has replaced this one by then.
-  if (incomplete || decisions?.incomplete === true) setTimeout(() => signal.aborted || void loadList(), RETRY_MS);
+  if (incomplete || recentLists.some((recent) => recent?.incomplete === true))
+    setTimeout(() => signal.aborted || void loadList(), RETRY_MS);
 }
 
 async function loadGuide(): Promise<void> {
@@ -526,9 +538,38 @@ function loadOverview(): void {
   else storeResponse(OVERVIEW_PATH, undefined);
 }
 
+function loadForYou(): void {
+  const user = currentUser.peek();
+  if (user && user.replies !== 'no_user') void loadIndexList(() => FOR_YOU_PATH);
+}
+
+/** For each version that an open page has moved on to, the version that the reader opened. */
+const openedSequences = new Map<number, number>();
+/** Stays the same while a page follows its entry, so that the reader keeps their place and their reply. */
+export const getPageKey = (sequence: number): number => openedSequences.get(sequence) ?? sequence;
+
+/** Reloads the open entry, and moves on to its new version if it has got one. */
+async function reloadOpenEntry(): Promise<void> {
+  const sequence = selectedSequence.peek();
+  if (sequence === 0) return;
+  const shown = selectedEntry.peek();
+  const wasNewest = Boolean(shown) && shown?.replaced_by === undefined;
+  await loadResource(getEntryPath(sequence));
+
+  const newer = selectedEntry.peek()?.replaced_by;
+  if (!wasNewest || newer === undefined || location.pathname === pinnedPath) return;
+  await loadResource(getEntryPath(newer.sequence));
+  if (selectedSequence.peek() !== sequence || !responses.peek().get(getEntryPath(newer.sequence))) return;
+  openedSequences.set(newer.sequence, getPageKey(sequence));
+  const query = new URLSearchParams(location.search);
+  query.delete(ID_PARAM);
+  navigate(entryPage(newer.sequence) + toQueryString(Object.fromEntries(query)), true);
+}
+
 export function refresh(): void {
   loadScreen();
   loadOverview();
+  loadForYou();
 }
 
 function loadScreen(): void {
@@ -540,8 +581,8 @@ function loadScreen(): void {
     void loadAdoption();
     return;
   }
-  // The join screen has no data, and a project's home page has only the index that was requested above.
-  if (name === 'join' || openProject.peek() !== undefined) return;
+  // The join screen has no data, "For you" is always loaded, and a project's home page has only the index that was requested above.
+  if (name === 'join' || name === 'for-you' || openProject.peek() !== undefined) return;
   void (name === 'entries' ? loadList() : loadResource(`/v1/${name}`));
 }
 
@@ -580,31 +621,36 @@ export async function startApp(): Promise<void> {
 const post = (path: string, body: unknown): Promise<Response> =>
   fetchFromHub(path, { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) });
 
-type AdminRequest = Extract<Request, { kind: 'person_invite' | 'person_remove' | 'mark' }>;
-type AdminResponseKinds = {
+interface ResponseKinds {
   readonly person_invite: 'invited';
   readonly person_remove: 'removed';
   readonly mark: 'marked';
-};
-
-/**
- * Sends an operator request, as `ctx hub` does.
- * @throws Error with the hub's error message
- */
-export async function sendAdminRequest<K extends AdminRequest['kind']>(
-  kind: K,
-  body: Omit<Extract<AdminRequest, { kind: K }>, 'kind' | 'request'>,
-): Promise<Extract<HubResponse, { kind: AdminResponseKinds[K] }>> {
-  const response = await post('/v1/hub', { kind, ...body }).catch(() => {
-    throw new Error('The hub isn’t responding. Try again in a moment.');
-  });
-  if (response.status === UNAUTHENTICATED) await handleUnauthenticated(response);
-  if (response.status === NOT_FOUND) throw new Error('You no longer have operator permissions. Sign in again.');
-  const result: unknown = await response.json();
-  if (!response.ok) throw new Error((result as { error: { message: string } }).error.message);
-  refresh();
-  return result as Extract<HubResponse, { kind: AdminResponseKinds[K] }>;
+  readonly reply: 'replied';
+  readonly note_erase: 'marked';
+  readonly user_names: 'user_names';
+  readonly mentions_done: 'mentions_done';
 }
+
+/** Creates a function that sends a request as a session would, and throws an error with the hub's message. */
+function createSender(path: string) {
+  return async <K extends keyof ResponseKinds>(
+    kind: K,
+    body: Omit<Extract<Request, { kind: K }>, 'kind' | 'request'>,
+  ): Promise<Extract<HubResponse, { kind: ResponseKinds[K] }>> => {
+    const unreachable = new Error('The hub isn’t responding. Try again in a moment.');
+    const response = await post(path, { kind, ...body }).catch(() => Promise.reject(unreachable));
+    if (response.status === UNAUTHENTICATED) await handleUnauthenticated(response);
+    if (response.status === NOT_FOUND) throw new Error('You no longer have operator permissions. Sign in again.');
+    // A proxy's error isn't JSON.
+    const result: unknown = await response.json().catch(() => Promise.reject(unreachable));
+    if (!response.ok) throw new Error((result as { error: { message: string } }).error.message);
+    if (kind !== 'user_names') refresh();
+    return result as Extract<HubResponse, { kind: ResponseKinds[K] }>;
+  };
+}
+
+export const sendAdminRequest = createSender('/v1/hub');
+export const sendUserRequest = createSender(FOR_YOU_PATH);
 
 /* Sign-in. */
 
@@ -649,7 +695,8 @@ export async function signOut(): Promise<boolean> {
   const response = await fetchFromHub(SIGN_IN_PATH, { method: 'DELETE' }).catch(() => undefined);
   if (response?.ok !== true) return false;
   const { ended, reason = '' } = (await response.json()) as SignedOut;
-  sessionStorage.removeItem(TAB_SESSION_KEY);
+  // That has the tab session, and the replies that weren't sent.
+  sessionStorage.clear();
   signOutReason.value = ended
     ? 'You’re signed out.'
     : `This browser is signed out, but the session wasn’t ended on the hub, so a copy of its cookie would still work. ${reason}`;
@@ -663,7 +710,19 @@ function onSignedIn(user: page.SignedIn): void {
   signOutReason.value = '';
   localStorage.removeItem(REQUESTED_PAGE_KEY);
   if (user.operator) void loadResource('/v1/hub');
+  loadForYou();
   connect();
+  signInChannel.postMessage('signed in');
+}
+
+const signInChannel = new BroadcastChannel('ctx-sign-in');
+
+/** Calls back when another tab has signed this browser in. Returns a function that stops that. */
+export function onSignInElsewhere(callback: () => void): () => void {
+  // A tab session isn't shared, so ask the hub.
+  const check = (): void => void getJson(SIGN_IN_PATH).then((user) => Boolean(user) && callback());
+  signInChannel.addEventListener('message', check);
+  return () => signInChannel.removeEventListener('message', check);
 }
 
 /* Live updates use the same WebSocket protocol as other clients. A tab disconnects while it is hidden. */
@@ -674,6 +733,10 @@ const MAX_RECONNECT_DELAY_MS = 15_000;
 /** How long to wait before refreshing, so that a burst of new entries triggers only one request. */
 const REFRESH_DELAY_MS = 250;
 let refreshTimer: ReturnType<typeof setTimeout> | undefined;
+let isScreenStale = false;
+/** How often a hidden tab updates the count in its title. */
+const HIDDEN_POLL_MS = 60_000;
+export const isTabHidden = signal(document.hidden);
 
 interface ServerMessage {
   readonly kind: string;
@@ -683,17 +746,30 @@ interface ServerMessage {
 }
 
 /**
- * Drops the cached entries and projects, because they may contain text that was redacted or hidden, and reloads the
- * open page.
- * @param keptEntryPath an entry that stays on screen until it has been reloaded
+ * Drops the cached entries and projects.
+ * @param keptPaths what stays on screen until it has been reloaded
  */
-function dropStaleResponses(keptEntryPath: string | undefined): void {
+function dropCachedPages(keptPaths: readonly string[]): void {
   // The open project stays until it is reloaded, so that the reader keeps their place.
-  const isOpen = (path: string): boolean => path === keptEntryPath || path === getProjectPath(indexedProject.peek());
+  const isOpen = (path: string): boolean => keptPaths.includes(path) || path === getProjectPath(indexedProject.peek());
   const mayBeStale = (path: string): boolean => path.startsWith(getEntryPath('')) || path.startsWith(getProjectPath());
   responses.value = new Map([...responses.value].filter(([path]) => isOpen(path) || !mayBeStale(path)));
+}
 
-  if (selectedSequence.peek() > 0) void loadResource(getEntryPath(selectedSequence.peek()));
+/** Reloads the open entry while it stays on screen. Any new version or note may change it, or a cached page. */
+function refreshPages(): void {
+  const openPath = getEntryPath(selectedEntry.peek()?.sequence ?? 0);
+  // A project's page is reloaded whenever it opens.
+  const projectPaths = [...responses.peek().keys()].filter((path) => path.startsWith(getProjectPath()));
+  dropCachedPages([openPath, mentionsPath.peek(), allNotesPath.peek(), ...projectPaths]);
+  void reloadOpenEntry();
+  if (entryWithAllNotes.peek() !== undefined) showAllNotes();
+}
+
+/** Drops and reloads everything that may have text that was redacted or hidden. See {@link dropCachedPages}. */
+function dropStaleResponses(keptPaths: readonly string[]): void {
+  dropCachedPages(keptPaths);
+  void reloadOpenEntry();
   void loadGuide();
   listedQuery = undefined;
   void loadResource(RULES_EXIST_PATH);
@@ -705,38 +781,39 @@ function dropStaleResponses(keptEntryPath: string | undefined): void {
  * for new entries. A mark is a log entry that hides, unhides or redacts other entries.
  */
 function receive({ kind, head, leaderless = false, entries = [] }: ServerMessage): void {
+  if (kind === 'mention_state') loadForYou();
   if (kind === 'hello' || kind === 'leader') isBehind.value = leaderless;
   if (kind === 'hello') {
-    socket?.send(JSON.stringify({ kind: 'listen', request: 1, cursor: head, watch_leader: true }));
+    socket?.send(
+      JSON.stringify({ kind: 'listen', request: 1, cursor: head, watch_leader: true, watch_mentions: true }),
+    );
     reconnectDelayMs = 1_000;
     offlineSince.value = undefined;
   } else if (kind !== 'entries' || entries.length === 0) return;
 
   // A reply takes no text away, so the open entry can stay on screen while it is reloaded.
-  const markKinds = entries.flatMap(({ mark }) => (mark === undefined ? [] : decodeMark(mark).kind));
-  const hasReply = markKinds.includes('reply');
-  const hasMark = markKinds.some((kind) => kind !== 'reply');
-  // Cancel a pending list request. Its response has the whole text of its first entry, and could bring that text back.
-  if (hasMark) listRequest.abort();
-
-  if (kind === 'hello') {
-    // Entries may have been redacted or hidden while the tab was disconnected.
-    dropStaleResponses(getEntryPath(selectedEntry.peek()?.sequence ?? 0));
-  } else if (hasMark) {
-    dropStaleResponses(undefined);
-  } else if (hasReply) {
-    const showsAllNotes = entryWithAllNotes.peek() !== undefined;
-    dropStaleResponses(getEntryPath(selectedEntry.peek()?.sequence ?? 0));
-    if (showsAllNotes) showAllNotes();
-  } else {
-    // A project's home page doesn't change when other projects get entries.
-    const project = openProject.peek();
-    if (project !== undefined && entries.every(({ origin }) => origin !== project)) return;
+  const hasMark = entries.some(({ mark }) => mark !== undefined && decodeMark(mark).kind !== 'reply');
+  if (hasMark) {
+    // Cancel a pending list request. Its response has the whole text of its first entry, and could bring that text back.
+    listRequest.abort();
+    dropStaleResponses([]);
   }
+  // Entries may have been redacted or hidden while the tab was disconnected.
+  if (kind === 'hello') dropStaleResponses([getEntryPath(selectedEntry.peek()?.sequence ?? 0)]);
+
+  // A project's home page doesn't change when other projects get entries.
+  const project = openProject.peek();
+  isScreenStale ||=
+    project === undefined ||
+    kind === 'hello' ||
+    entries.some(({ origin, mark }) => origin === project || mark !== undefined);
 
   refreshTimer ??= setTimeout(() => {
     refreshTimer = undefined;
-    refresh();
+    refreshPages();
+    if (isScreenStale) refresh();
+    else loadForYou();
+    isScreenStale = false;
     if (rulesExist.peek()?.exist !== true) void loadResource(RULES_EXIST_PATH);
   }, REFRESH_DELAY_MS);
 }
@@ -752,13 +829,16 @@ function connect(): void {
     socket = undefined;
     if (document.hidden || currentUser.peek() === null) return;
     offlineSince.value ??= new Date();
-    // This request reveals whether the hub is unreachable or the user has been signed out.
-    setTimeout(() => void getJson(SIGN_IN_PATH).then(connect), reconnectDelayMs);
+    // This request reveals whether the hub is unreachable, or the user has been signed out or has another role.
+    setTimeout(() => void loadResource(SIGN_IN_PATH).then(connect), reconnectDelayMs);
     reconnectDelayMs = Math.min(reconnectDelayMs * 2, MAX_RECONNECT_DELAY_MS);
   };
 }
 
+setInterval(() => document.hidden && loadForYou(), HIDDEN_POLL_MS);
+
 document.addEventListener('visibilitychange', () => {
+  isTabHidden.value = document.hidden;
   if (document.hidden) socket?.close();
   else if (currentUser.peek()) {
     connect();

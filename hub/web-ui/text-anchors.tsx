@@ -66,7 +66,8 @@ function scrollToSection(): void {
 
 /** Scrolls to the URL's section or passage when the text appears, and when a link names another. */
 export function useSectionScrolling(page: string, passageLine: number | undefined): void {
-  useEffect(scrollToSection, [page, passageLine, openSection.value]);
+  // On a phone, the first result is laid out unseen, and can scroll only once it is opened.
+  useEffect(scrollToSection, [page, passageLine, openSection.value, isPageOpen.value]);
 }
 
 interface SectionLinkProps {

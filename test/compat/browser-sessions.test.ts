@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { removeTempDirs } from '../support/processes';
 import { Recording } from '../support/recording';
-import { readStatus, signOut } from '../support/web-ui-client';
+import { readStatus, requestPage, signOut } from '../support/web-ui-client';
 
 describe('recorded browser sessions', () => {
   after(removeTempDirs);
@@ -15,6 +15,12 @@ describe('recorded browser sessions', () => {
     let hub = await recording.startHub();
     for (const cookie of [machineCookie, linkCookie]) {
       assert.equal(await readStatus(hub, cookie), 200);
+      // The manual promised that these sessions only read.
+      for (const body of [{ kind: 'user_names' }, { kind: 'note_erase', sequence: 1 }]) {
+        const { status, text } = await requestPage(hub.address, '/v1/for-you', { cookie, body });
+        assert.equal(status, 403);
+        assert.match(text, /started before the hub's upgrade/);
+      }
       assert.equal((await signOut(hub, cookie)).ended, true);
     }
 

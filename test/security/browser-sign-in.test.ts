@@ -55,8 +55,8 @@ describe('browser sign-in', () => {
     requestPage(hub.address, `/sign-in/callback?${query.toString()}`, { cookie });
   const read = (cookie: string) => requestPage(hub.address, '/v1/page/sign-in', { cookie });
 
-  it("gives a link to one of several browsers, without its user's operator role", async () => {
-    const link = await invite(hub, 'olga', '--role', 'operator');
+  it('gives a link to only one of several browsers', async () => {
+    const link = await invite(hub, 'olga');
     const responses = await Promise.all([1, 2, 3].map(() => redeemLink(hub.address, link)));
     assert.deepEqual(
       responses.map(({ status }) => status).toSorted((a, b) => a - b),

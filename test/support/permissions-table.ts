@@ -19,12 +19,12 @@ import type { ReadLimits } from '../../core/model/protocol/read-access';
 import type { RequestKind } from '../../core/model/protocol/requests';
 import { includesRole, type Role, ROLES } from '../../core/model/protocol/roles';
 import { formatToken, splitTrust, withTrust } from '../../core/model/protocol/token';
-import type { Overview, ProjectRow } from '../../core/model/protocol/web-api';
+import { FOR_YOU_PATH, type ForYouList, type Overview, type ProjectRow } from '../../core/model/protocol/web-api';
 import { ADMIN_REQUESTS } from '../../hub/server/admin-requests';
 import { type AgentClient, connectAgent, startAgent } from './agent-client';
 import type { Layout } from './deployments';
 import { guidePermissions } from './guide-permissions';
-import type { HubProcess } from './hub-process';
+import { type HubProcess, registerClient } from './hub-process';
 import { ctx, type Finished, tempDir, until, userEnv } from './processes';
 import { type Message, rawSession } from './raw-session';
 import { repositoryPermissions } from './repository-permissions';
@@ -631,6 +631,47 @@ export function rightsTable(layout: () => Layout): void {
           );
           for (const id of [hidden, takenBack]) assert.ok(!served.includes(noteOn(id)), id);
         }
+      }
+    });
+
+    it('in the web UI, only a writer replies, only where they can read, and "For you" has only what they can read', async () => {
+      const targets = ['alpha.decision', 'beta.learning'];
+      const everyone = people.map(({ name }) => `@${name}`).join(' ');
+      const toReply = (id: string, text: string) => {
+        const [origin, type] = id.split('.');
+        return { kind: 'reply', to: { origin, type, id }, text };
+      };
+      for (const folder of own.values()) {
+        const { name, role, limits } = folder.person;
+        const page = await browser(folder);
+        const isWriter = includesRole(role, 'writer');
+        for (const id of targets) {
+          const isAccepted = (await page.order(toReply(id, `From the page of ${name}`), FOR_YOU_PATH)) === 200;
+          assert.equal(isAccepted, isWriter && readable(folder).includes(id), `${name} on ${id}`);
+        }
+        for (const [kind, body] of Object.entries(requestsOf('page'))) {
+          const isAccepted = (await page.order({ kind, ...body }, FOR_YOU_PATH)) === 200;
+          const mayListUsers = kind === 'user_names' && isWriter && Object.keys(limits).length === 0;
+          assert.equal(isAccepted, kind === 'mentions_done' || mayListUsers, `${name} ${kind}`);
+        }
+        const url = `${page.headers['origin'] ?? ''}${FOR_YOU_PATH}`;
+        const headers = { ...page.headers, 'sec-fetch-site': 'cross-site' };
+        const body = JSON.stringify(toReply('alpha.decision', 'Forged'));
+        assert.equal((await fetch(url, { method: 'POST', headers, body })).status, 401, name);
+      }
+
+      const { token } = await registerClient(layout().hubs[0], 'asking', 'asker@desk');
+      const asker = await visitPage(layout().hubs[0].address, token);
+      for (const id of targets) assert.equal(await asker.order(toReply(id, everyone), FOR_YOU_PATH), 200);
+      for (const folder of own.values()) {
+        const expected = targets.filter((id) => readable(folder).includes(id));
+        const page = await browser(folder);
+        const found = await until('the node has the mentions', async () => {
+          const { rows } = (await page.get(FOR_YOU_PATH)).body as ForYouList;
+          const ids = rows.filter(({ mentions }) => mentions.length > 0).map(({ key }) => key.split('/')[1] ?? '');
+          return ids.length >= expected.length && ids;
+        });
+        assert.deepEqual(found.toSorted(), expected, folder.person.name);
       }
     });
 

@@ -13,7 +13,8 @@ export interface PageVisitor {
   /** The headers that the web UI sends with every request. */
   readonly headers: Readonly<Record<string, string>>;
   readonly get: (url: string) => Promise<{ status: number; body: unknown }>;
-  readonly order: (body: object) => Promise<number>;
+  /** Sends an operator's request, or with a path, another. */
+  readonly order: (body: object, path?: string) => Promise<number>;
 }
 
 /**
@@ -39,8 +40,8 @@ export async function visitPage(address: string, token: string, trust?: Trust): 
       const answer = await fetch(home + url, { headers });
       return { status: answer.status, body: await answer.json() };
     },
-    order: async (order) =>
-      (await fetch(`${home}/v1/hub`, { method: 'POST', headers, body: JSON.stringify(order) })).status,
+    order: async (order, path = '/v1/hub') =>
+      (await fetch(home + path, { method: 'POST', headers, body: JSON.stringify(order) })).status,
   };
 }
 

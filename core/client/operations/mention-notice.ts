@@ -2,11 +2,16 @@
 
 import { HubError, onHubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
-import { abbreviateList } from '../../base/units';
 import { selectRecentClients } from '../../machine/cache-db/client-queries';
 import { getWaitMs } from '../../machine/wait-setting';
 import { type EntryName, type EntryType, getPersonName } from '../../model/entry/entry';
-import { listMentions, listNamesOf } from '../../model/entry/mentions';
+import {
+  type CheckedMentions,
+  formatNames,
+  type MentionNotice,
+  summarizeMentions,
+} from '../../model/entry/mention-notice';
+import { listMentions } from '../../model/entry/mentions';
 import { isPersonName, RESERVED_NAMES } from '../../model/protocol/roles';
 import { findProjectCache } from '../cache/project-cache';
 import { requireConnection } from '../state/connection-file';
@@ -22,17 +27,8 @@ export interface MentioningText {
   readonly origin?: string | undefined;
 }
 
-/** Sentences for the writer. One with read limits gets none, because the hub doesn't tell them who its users are. */
-export interface MentionNotice {
-  /** Such as `Mentions ada and bob.` */
-  readonly summary?: string | undefined;
-  /** Names the mentions that reach no user, or that couldn't be checked. */
-  readonly warning?: string | undefined;
-}
-
 /** The text is already shared, so the user shouldn't wait long for the notice. */
 const NAMES_TIMEOUT_MS = 3_000;
-const MAX_LISTED_NAMES = 10;
 
 const keepUserNames = (names: readonly string[]): string[] =>
   [...new Set(names)].filter((name) => isPersonName(name) && !RESERVED_NAMES.has(name)).sort();
@@ -45,7 +41,7 @@ async function requestNames({ paths, options }: LoadedProject, entry?: Omit<Entr
   const response = await withSession(opening, (session) =>
     session.request({ kind: 'user_names', entry }, 'user_names'),
   );
-  return { names: keepUserNames(response.names), withoutAccess: response.without_access ?? [] };
+  return { names: keepUserNames(response.names), without_access: response.without_access };
 }
 
 async function readCachedNames({ paths, options }: LoadedProject): Promise<string[]> {
@@ -63,41 +59,11 @@ export function loadUserNames(loaded: LoadedProject): Promise<readonly string[]>
     .catch(onHubError(() => []));
 }
 
-const formatNames = (names: Iterable<string>, prefix = ''): string =>
-  new Intl.ListFormat('en-GB').format(
-    abbreviateList(
-      [...names].map((name) => prefix + name),
-      MAX_LISTED_NAMES,
-      '',
-    ),
-  );
-
-interface Outcome {
-  readonly notified: Set<string>;
-  readonly withoutAccess: Set<string>;
-  /** The names after an `@` that are no user's. */
-  readonly unmatched: Set<string>;
-}
-
-function toNotice({ notified, withoutAccess, unmatched }: Outcome): MentionNotice {
-  const warnings: string[] = [];
-  if (withoutAccess.size > 0) {
-    const verb = withoutAccess.size === 1 ? "wasn't" : "weren't";
-    warnings.push(`${formatNames(withoutAccess)} ${verb} notified, because their read limits exclude the entry.`);
-  }
-  if (unmatched.size > 0)
-    warnings.push(`${formatNames(unmatched, '@')} ${unmatched.size === 1 ? 'matches' : 'match'} no user on this hub.`);
-  return {
-    summary: notified.size === 0 ? undefined : `Mentions ${formatNames([...notified].sort())}.`,
-    warning: warnings.length === 0 ? undefined : warnings.join(' '),
-  };
-}
-
 export async function describeMentions(
   loaded: LoadedProject,
   texts: readonly MentioningText[],
 ): Promise<MentionNotice> {
-  const outcome: Outcome = { notified: new Set(), withoutAccess: new Set(), unmatched: new Set() };
+  const checked: CheckedMentions[] = [];
   // Read limits name only projects and types, so one request covers all such texts.
   for (const group of groupBy(texts, ({ origin, type }) => `${origin}/${type}`).values()) {
     const mentions = new Set(group.flatMap(({ content }) => listMentions(content)));
@@ -111,13 +77,7 @@ export async function describeMentions(
         ? {}
         : { warning: `Couldn't check ${formatNames(mentions, '@')}. ${users.problem}` };
 
-    const isUser = (name: string): boolean => users.names.includes(name);
-    for (const mention of mentions) {
-      const matches = users.names.filter((user) => listNamesOf(user, isUser).includes(mention));
-      if (matches.length === 0) outcome.unmatched.add(mention);
-      for (const user of matches)
-        (users.withoutAccess.includes(user) ? outcome.withoutAccess : outcome.notified).add(user);
-    }
+    checked.push({ mentions, users });
   }
-  return toNotice(outcome);
+  return summarizeMentions(checked);
 }

@@ -1,5 +1,6 @@
 /** Request and response types for the web UI's API (docs/reference/protocol/wire.md#web-ui). */
 
+import type { MentionId } from '../entry/done-mentions';
 import type { EntryKind } from '../entry/entry-kind';
 import type { EntryType } from '../entry/entry-types';
 import type { HeldState } from '../entry/held-files';
@@ -402,6 +403,37 @@ export interface SignedIn {
   /** The project whose hub connection was used to sign in. */
   readonly project?: string | undefined;
   readonly operator: boolean;
+  readonly replies: ReplyAccess;
+  /** Set if only a new link from an operator signs this browser in again. */
+  readonly needs_link?: true | undefined;
+}
+
+/** Whether a session can reply, or why it can't. */
+export type ReplyAccess = 'allowed' | 'reader' | 'old_session' | 'no_user';
+
+export const FOR_YOU_PATH = '/v1/for-you';
+
+/** An entry that has something for the signed-in user. */
+export interface ForYouRow {
+  /** The project and first ID, which stay the same when the entry is edited. */
+  readonly key: string;
+  readonly entry: EntryLink;
+  readonly origin: string;
+  /** When its newest item arrived. */
+  readonly at: string;
+  /** Who did what, such as `ada mentioned you`. */
+  readonly summary: string;
+  readonly quote: string;
+  /** The open mentions, and the other replies and answers. */
+  readonly mentions: readonly MentionId[];
+  readonly notes: readonly MentionId[];
+}
+
+export interface ForYouList {
+  /** Newest first. */
+  readonly rows: readonly ForYouRow[];
+  readonly more: boolean;
+  readonly incomplete: boolean;
 }
 
 /** The hub's metrics sampling interval. One hour of samples is retained. */

@@ -75,7 +75,7 @@ describe('signing in with only a browser', () => {
       }
     }
 
-    it('a link survives a preview, opens the requested page, and only reads until the user is removed', async () => {
+    it('a link survives a preview, opens the requested page, and gives the role until the user is removed', async () => {
       await page.goto(`${getOrigin(last)}/e/1`);
       await page.getByRole('button', { name: 'single sign-on' }).waitFor();
       const link = await invite('lena', '--role', 'operator');
@@ -87,7 +87,7 @@ describe('signing in with only a browser', () => {
       await useLink(link);
       await page.getByRole('heading', { name: 'Prices are in cents' }).waitFor();
       assert.equal(page.url(), `${getOrigin(last)}/e/1`);
-      assert.equal(await fetchStatus(page, '/v1/hub'), 404);
+      assert.equal(await fetchStatus(page, '/v1/hub'), 200);
       await operate(first, 'client', 'grant', 'lena', '--origins', 'billing');
       await until('the read limit applies', async () => (await fetchStatus(page, '/v1/entries/1')) === 404);
       await operate(first, 'remove', 'lena');
@@ -163,15 +163,16 @@ describe('signing in with only a browser', () => {
 
     it("says so if signing out didn't reach the hub, or didn't end the session", async () => {
       await useLink(await invite('noa'));
-      const signOutButton = page.getByRole('button', { name: 'Sign out' });
-      await signOutButton.waitFor();
+      const confirmButton = page.getByRole('dialog').getByRole('button', { name: 'Sign out' });
+      await page.getByRole('button', { name: 'Sign out' }).click();
       await page.route('**/v1/page/sign-in', (route) => route.abort(), { times: 1 });
-      await signOutButton.click();
+      await confirmButton.click();
       await expectPage(page, 'You’re still signed in', /isn’t responding/);
       await page.getByRole('button', { name: 'Close' }).click();
       const json = { ended: false, reason: 'The cluster has no leader.' };
       await page.route('**/v1/page/sign-in', (route) => route.fulfill({ json }), { times: 1 });
-      await signOutButton.click();
+      await page.getByRole('navigation').getByRole('button', { name: 'Sign out' }).click();
+      await confirmButton.click();
       await expectPage(page, 'Sign in to', /session wasn’t ended.*no leader/);
     });
 

@@ -88,6 +88,15 @@ describe('guides in the web UI', () => {
     await page.getByText('1 guide, most relevant first', { exact: true }).waitFor();
   });
 
+  it('opens the first result at its passage on a phone, which lays it out unseen', async () => {
+    const page = await open('/');
+    await page.setViewportSize({ width: 390, height: 780 });
+    await page.locator('#search').fill('failed job parked');
+    await page.locator('.record .passage', { hasText: ANSWER }).waitFor({ state: 'attached' });
+    await page.locator('.row').first().click();
+    await page.waitForFunction(() => (document.querySelector('.entry')?.scrollTop ?? 0) > 0);
+  });
+
   it('opens a project with its README, and follows a link to another guide', async () => {
     const page = await open('/projects/shop');
     await page.getByText('1 entry and 4 guides').waitFor();

@@ -98,8 +98,8 @@ describe("a project's pages", () => {
     for (const key of ['j', 'j', 'Enter']) await page.keyboard.press(key);
     await page.getByRole('heading', { level: 1, name: 'Use timers' }).waitFor();
     await expectRows(page, 'Replacements, oldest first', [
-      'ADR-2 Use cron Retired Jun 18, 2024',
-      'ADR-9 Use timers Retired Jun 18, 2024',
+      'ADR-2 Use cron Replaced by ADR-9 Jun 18, 2024',
+      'ADR-9 Use timers Replaced by ADR-10 Jun 18, 2024',
       'ADR-10 Use queues Current Jun 18, 2024',
     ]);
     await page.goBack();

@@ -1,0 +1,88 @@
+/** Turns what is "For you" into the web UI's rows, one for each entry. */
+
+import { groupBy } from '../../core/base/group-by';
+import type { EntryReader } from '../../core/machine/cache-db/entry-reader';
+import { selectForYou } from '../../core/machine/cache-db/for-you';
+import type { Sqlite } from '../../core/machine/database/sqlite';
+import { getOldestMentionTime, isDone, type MentionId } from '../../core/model/entry/done-mentions';
+import { entryKey, getPersonName } from '../../core/model/entry/entry';
+import { findMentionLine } from '../../core/model/entry/mentions';
+import { describeNote, isNoteBy, type ReplyText } from '../../core/model/entry/notes';
+import { toSafeName, toSingleLine } from '../../core/model/entry/untrusted-text';
+import { toPlainText } from '../../core/model/fields/plain';
+import type { Mention, Recipient } from '../../core/model/lifecycle/audience';
+import type { ForYouList, ForYouRow } from '../../core/model/protocol/web-api';
+import type { ReceivedView } from '../../core/reading/view/entry-view';
+import { toEntryLink } from './index-queries';
+
+const MAX_ENTRIES = 50;
+const MAX_QUOTE_LENGTH = 300;
+/** How many of an entry's mentions and notes one Done covers. It must fit in a request. */
+const MAX_DONE_ITEMS = 100;
+
+interface Item extends MentionId, ReplyText {
+  readonly entry: ReceivedView;
+  readonly isMention: boolean;
+  readonly summary: string;
+}
+
+function toMentionItem(entry: ReceivedView, { sequence, at, client, name, note }: Mention): Item {
+  const summary = `${toSafeName(getPersonName(client)) || 'Someone'} mentioned you`;
+  const { text, format } = note ?? { text: findMentionLine(entry.content, [name]) ?? '', format: 'markdown' };
+  return { entry, sequence, at, isMention: true, summary, text, format };
+}
+
+const toIds = (items: readonly Item[]): MentionId[] =>
+  items.slice(-MAX_DONE_ITEMS).map(({ sequence, at }) => ({ sequence, at }));
+
+/** @param items an entry's, oldest first. A question is quoted even if other replies have followed it. */
+function toRow(key: string, items: readonly Item[], newest: Item): ForYouRow {
+  const mentions = items.filter(({ isMention }) => isMention);
+  const { entry, summary, text, format } = mentions.at(-1) ?? newest;
+  return {
+    key,
+    entry: toEntryLink(entry),
+    origin: entry.origin,
+    at: newest.at,
+    summary,
+    quote: toSingleLine(format === 'markdown' ? toPlainText(text) : text, MAX_QUOTE_LENGTH),
+    mentions: toIds(mentions),
+    notes: toIds(items.filter(({ isMention }) => !isMention)),
+  };
+}
+
+export function listForYouRows(
+  sql: Sqlite,
+  entries: EntryReader,
+  recipient: Recipient,
+  nowMs: number,
+): Omit<ForYouList, 'incomplete'> {
+  // The hub doesn't know what was read elsewhere, but a user has seen what came before their own last note.
+  const hasAnswered = (entry: ReceivedView, { sequence }: MentionId): boolean =>
+    entries.loadConversation(entry).notes.some((note) => note.sequence > sequence && isNoteBy(note, recipient.client));
+  const { mentioned, replied, answers } = selectForYou(sql, entries, recipient, {
+    nowMs,
+    replyRange: { afterSequence: 0, readSequences: [], since: getOldestMentionTime(nowMs) },
+    isSelected: () => true,
+    isRead: (_entry, note) => isDone(note, recipient.done),
+    limit: MAX_ENTRIES + 1,
+  });
+
+  const notes = [
+    ...replied.flatMap(({ entry, replies }) => replies.slice(-MAX_DONE_ITEMS).map((reply) => ({ ...reply, entry }))),
+    ...answers.map((answer) => ({ ...answer, kind: 'unflagged' as const, text: answer.note })),
+  ];
+  const allItems: Item[] = [
+    ...notes.map((note) => ({ ...note, isMention: false, summary: describeNote(note) })),
+    ...mentioned.flatMap(({ entry, mentions }) => mentions.map((mention) => toMentionItem(entry, mention))),
+  ].sort((a, b) => a.sequence - b.sequence);
+
+  const rows: ForYouRow[] = [];
+  for (const [key, items] of groupBy(allItems, ({ entry }) => entryKey({ origin: entry.origin, id: entry.first_id }))) {
+    const newest = items.at(-1);
+    if (newest !== undefined && (newest.isMention || !hasAnswered(newest.entry, newest)))
+      rows.push(toRow(key, items, newest));
+  }
+  rows.sort((a, b) => b.at.localeCompare(a.at));
+  return { rows, more: mentioned.length > MAX_ENTRIES || replied.length > MAX_ENTRIES };
+}

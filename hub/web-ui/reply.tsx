@@ -1,0 +1,110 @@
+/** Lets a signed-in writer reply to an entry, and erase what they have written. */
+
+import { useSignal } from '@preact/signals';
+import type { JSX } from 'preact';
+import { useLayoutEffect, useRef } from 'preact/hooks';
+import { getErrorMessage } from '../../core/base/errors';
+import { type MentionNotice, summarizeMentions } from '../../core/model/entry/mention-notice';
+import { listMentions } from '../../core/model/entry/mentions';
+import { getNoteNoun, isNoteBy } from '../../core/model/entry/notes';
+import type { EntryDetail, ReplyAccess } from '../../core/model/protocol/web-api';
+import { ReplyBox } from '../../core/reading/reply-box/reply-box';
+import { ConfirmDialog } from './dialogs';
+import * as state from './state';
+
+const NO_BOX_REASONS: Readonly<Record<Exclude<ReplyAccess, 'allowed'>, JSX.Element>> = {
+  reader: <>Your role is reader, so you can’t reply. A hub operator can make you a writer.</>,
+  old_session: <>This session can only read, because it started before the hub’s upgrade. To reply, sign in again.</>,
+  no_user: (
+    <>
+      This session has no user. To reply, sign in as yourself: run <code>ctx open</code> in a project.
+    </>
+  ),
+};
+
+/** A user with read limits isn't told who the hub's users are, and gets no notice. */
+async function describeMentions({ origin, type }: EntryDetail, text: string): Promise<MentionNotice> {
+  const mentions = listMentions(text);
+  if (mentions.length === 0) return {};
+  const users = await state.sendUserRequest('user_names', { entry: { origin, type } }).catch(() => undefined);
+  return users === undefined ? {} : summarizeMentions([{ mentions, users }]);
+}
+
+/** A flag or an erasure reloads the page, which must not take the keyboard away from a user who is typing. */
+let interrupted: { readonly href: string; readonly cursor: number } | undefined;
+
+function ReplyForm({ entry }: { readonly entry: EntryDetail }): JSX.Element {
+  const container = useRef<HTMLDivElement>(null);
+  const notice = useSignal<MentionNotice>({});
+  // The entry may get a new version while the box is open.
+  const latest = useRef(entry);
+  latest.current = entry;
+  const draftKey = `${state.DRAFT_KEY_PREFIX}${entry.origin}/${entry.first_id ?? entry.id}`;
+
+  useLayoutEffect(() => {
+    async function send(text: string): Promise<void> {
+      const { origin, type, id } = latest.current;
+      notice.value = {};
+      await state.sendUserRequest('reply', { to: { origin, type, id }, text, format: 'markdown' });
+      box.markSent(text);
+      notice.value = await describeMentions(latest.current, text);
+    }
+    const listUsers = async (): Promise<void> => box.setUsers((await state.sendUserRequest('user_names', {})).names);
+    const box = new ReplyBox({
+      send: (text) => void send(text).catch((error: unknown) => box.showProblem(getErrorMessage(error))),
+      saveDraft: (text) => sessionStorage.setItem(draftKey, text),
+      requestUsers: () => void listUsers().catch(() => undefined),
+    });
+
+    const { input } = box;
+    box.restoreDraft(sessionStorage.getItem(draftKey) ?? '');
+    container.current?.replaceChildren(box.element);
+    if (interrupted?.href === location.href) {
+      input.focus();
+      input.setSelectionRange(interrupted.cursor, interrupted.cursor);
+    }
+    return () => {
+      const isReloading = document.activeElement === input && state.selectedEntry.peek() === undefined;
+      interrupted = isReloading ? { href: location.href, cursor: input.selectionEnd } : undefined;
+    };
+  }, [draftKey, notice]);
+
+  return (
+    <>
+      <div ref={container} />
+      <p role="status" class="note-details">
+        {[notice.value.summary, notice.value.warning].join(' ').trim()}
+      </p>
+    </>
+  );
+}
+
+/** The reply box, or why there is none. */
+export function Reply({ entry }: { readonly entry: EntryDetail }): JSX.Element {
+  const access = state.currentUser.value?.replies;
+  if (access === undefined || entry.flags.includes('hidden')) return <></>;
+  return access === 'allowed' ? <ReplyForm entry={entry} /> : <p class="note-details">{NO_BOX_REASONS[access]}</p>;
+}
+
+export function EraseButton({ note }: { readonly note: EntryDetail['notes'][number] }): JSX.Element {
+  const user = state.currentUser.value;
+  if (user?.replies !== 'allowed' || !isNoteBy(note, user.name) || note.text === '') return <></>;
+
+  const noun = getNoteNoun(note);
+  const erase = async (): Promise<string> => {
+    const { warning } = await state.sendUserRequest('note_erase', { sequence: note.sequence });
+    return warning ?? 'It is erased.';
+  };
+  const ask = (): void => {
+    state.dialog.value = (
+      <ConfirmDialog title={`Erase your ${noun}?`} verb="Erase" send={erase}>
+        <p>Its text is erased for everyone, although someone may already have read it. This cannot be undone.</p>
+      </ConfirmDialog>
+    );
+  };
+  return (
+    <button type="button" class="erase" onClick={ask}>
+      Erase…<span class="unseen"> note {note.sequence}</span>
+    </button>
+  );
+}
