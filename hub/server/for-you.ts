@@ -103,7 +103,7 @@ export async function listUnsubscribed(
     client: '',
     names: [],
     projects: [],
-    ...findRecipient(engine.clients.table, caller),
+    ...findRecipient(context, caller),
     done: NOTHING_DONE,
   };
   const subscription = { types, origins, since, project };
