@@ -3,7 +3,7 @@
 import fs from 'node:fs';
 import * as vscode from 'vscode';
 import { pluralize } from '../../core/base/units';
-import { findUnreadReplies } from '../../core/client/catalog/unread-replies';
+import { findUnreadReplies } from '../../core/client/catalog/user-feed';
 import type { Change, ChangeResult } from '../../core/client/operations/change';
 import { toEntryDocument } from '../../core/documents/authoring/entry-document';
 import { hasHeadingEntries } from '../../core/model/context-files/parse';

@@ -13,7 +13,7 @@ import { MAX_LISTED_BACKLOG } from '../../model/entry/backlog';
 import { ENTRY_TYPES, entryKey } from '../../model/entry/entry';
 import { toEntryType, ENTRY_KINDS, type EntryKind } from '../../model/entry/entry-kind';
 import { mentionsUser } from '../../model/entry/mentions';
-import type { Note } from '../../model/entry/notes';
+import { isNoteBy, type Note } from '../../model/entry/notes';
 import {
   ANONYMOUS_READER,
   type ArrivedEntry,
@@ -25,6 +25,7 @@ import {
   getFeedSequence,
   hasReadPast,
   isAnswerKeyAfter,
+  isAnswerUnread,
   isMentionRead,
   isNews,
   isOwnShare,
@@ -35,7 +36,7 @@ import {
 import { toSafeName } from '../../model/entry/untrusted-text';
 import { getPersonName } from '../../model/protocol/roles';
 import { type EntryQuery, createEntryTest } from '../../reading/view/entry-query';
-import type { ReceivedView } from '../../reading/view/entry-view';
+import type { EntryView, ReceivedView } from '../../reading/view/entry-view';
 import { claimAnnouncements, getMentionStatePath } from '../cache/mention-state';
 import { createUnsubscribedCache, findProjectCache, hasNarrowSubscription } from '../cache/project-cache';
 import { loadReadMark, updateReadMark } from '../cache/read-marks';
@@ -208,6 +209,32 @@ export async function loadLatestEntries(
   const rules = entries.filter((entry) => entry.news === undefined);
   const imports = entries.length < limit ? (await catalog.scanFeed({ ...query, listsImports: true })).imports : [];
   return [...news, ...rules, ...(await catalog.getBacklogEntries(imports, limit - entries.length))];
+}
+
+interface UnreadReplies {
+  readonly entry: EntryView;
+  /** Oldest first, and never empty. */
+  readonly replies: readonly Note[];
+}
+
+/**
+ * Finds other users' unread replies to one of the project's entries. Unlike the feed, it includes those
+ * that aren't for the user, because an objection matters to whoever accepts the entry.
+ */
+export async function findUnreadReplies(catalog: Catalog, id: string): Promise<UnreadReplies | undefined> {
+  const connection = await readConnection(catalog.reader, catalog.options.env);
+  const mark = connection && (await loadReadMark(catalog.reader, catalog.options.env));
+  if (connection === undefined || mark === undefined) return undefined;
+  const findEntry = await catalog.loadReferenced([{ id }], catalog.project);
+  const entry = findEntry({ id });
+  if (entry === undefined) return undefined;
+
+  const conversation = await catalog.loadConversation(entry, Infinity);
+  const place = { kind: entry.kind, origin: catalog.project };
+  const replies = conversation.replies.notes.filter(
+    (reply) => !isNoteBy(reply, connection.client) && isAnswerUnread({ ...reply, entry: place }, mark),
+  );
+  return replies.length === 0 ? undefined : { entry, replies };
 }
 
 /** Marks individual entries as read, for all of the user's projects and editor windows. */
