@@ -116,7 +116,7 @@ story('capturing and sharing entries', () => {
     assert.equal(row.unread, false);
     const { label, description } = feedTree.getTreeItem(row);
     assert.equal(label, 'Book in cents');
-    assert.match(String(description), /^ADR-1 · written \d+y$/);
+    assert.match(String(description), / · ADR-1 · written \d+y$/);
   });
 
   it('shares one row after showing it, and only if the user confirms', async () => {
