@@ -45,7 +45,7 @@ const FIRST_BURST_ROWS = 5;
 const MAX_UNFOLDED_ROWS = FIRST_BURST_ROWS + 1;
 
 /** Whether the user shared this, from any project or machine. */
-export const isSharedByUser = (entry: Pick<ArrivedEntry, 'client' | 'news'>, reader: FeedReader): boolean =>
+const isSharedByUser = (entry: Pick<ArrivedEntry, 'client' | 'news'>, reader: FeedReader): boolean =>
   getPersonName((entry.news ?? entry).client) === getPersonName(reader.client);
 
 /** Unlike `ctx feed`, the editor also lists what was read, so the user finds their own shares without a count. */

@@ -61,7 +61,7 @@ export function getCachePath(env: Env, connection: Connection): string {
 }
 
 /** Returns the path of the database with the entries that are for the user, but that the subscription leaves out. */
-export const getUnsubscribedCachePath = (env: Env, connection: Connection): string =>
+const getUnsubscribedCachePath = (env: Env, connection: Connection): string =>
   getDatabasePath(env, [path.basename(getCachePath(env, connection)), connection.client, connection.project]);
 
 /** Lists every database that may have text that a project has received. */

@@ -6,7 +6,7 @@
 import { DAY_MS } from '../../base/units';
 
 /** How long a mention stays under "For you" if the user does nothing about it. */
-export const MENTION_DAYS = 30;
+const MENTION_DAYS = 30;
 /** The hub sends the list with every `hello`. */
 export const MAX_DONE_MENTIONS = 500;
 
