@@ -198,7 +198,7 @@ describe('feed model', () => {
     const model = new FeedModel(10);
     const mentioned = [taskMention, mention, flagged].map((asking) => ({
       entry: asking,
-      mentions: [{ sequence: asking.sequence, at: '', name: 'ada', client: 'bob@desk' }],
+      mentions: [{ sequence: asking.sequence, at: '', name: 'ada', client: 'bob@desk', versionIds: [asking.id] }],
     }));
     model.setReadState('a', { ...NOTHING_READ, mentioned, answers: [answer] });
     model.setPage('a', page([flagged, answered, plain, mention, taskMention], { flagged: [flagged] }));
