@@ -45,14 +45,19 @@ story('the life of a decision', function () {
     page.locator(`.monaco-diff-editor:visible .editor.${side} .view-line`, { hasText: text }).first();
 
   async function openPage(window: Driver, title: string, isReplaced = false): Promise<void> {
+    const heading = window.webview.locator('h1', { hasText: title });
     await window.palette('Close All Editors', 'View');
     // The feed may be holding a replaced entry's row back.
     if (isReplaced) {
       await window.palette('Search ADRs, Entries and Guides');
       await window.page.locator('.quick-input-widget input[placeholder^="Search entries"]').fill('#1');
       await window.page.keyboard.press('Enter');
-    } else await window.clickRow(entryRow(window, title));
-    await window.webview.locator('h1', { hasText: title }).waitFor();
+    } else {
+      await window.clickRow(entryRow(window, title));
+      // A teammate's edit can move the row to Unread just before the click, which then misses it.
+      await heading.waitFor({ timeout: 15_000 }).catch(() => window.clickRow(entryRow(window, title)));
+    }
+    await heading.waitFor();
   }
 
   const clickLink = (window: Driver, name: string): Promise<void> =>
