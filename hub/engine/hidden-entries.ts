@@ -6,13 +6,13 @@
  * that clears one, or a reply. An entry's "key" is `origin/id`.
  */
 
-import { HubError } from '../../core/base/errors';
+import { HubError, onHubError } from '../../core/base/errors';
 import { HOUR_MS } from '../../core/base/units';
 import { isNoteKind, entryKey, isEntryType, type StampedEntry } from '../../core/model/entry/entry';
 import type { VersionName } from '../../core/model/lifecycle/lifecycle';
 import { createEarlyEditError, SHARE_AGAIN_ADVICE } from '../state/erasures';
 import { REAPPLIED_REASON, toPublicMark } from '../store/hide-details';
-import { type LogLine, parseLineTail, parseMark, parseStoredEntry } from '../store/log-reader';
+import { type LogLine, parseLineTail, parseMark, parseStoredEntry, readPages } from '../store/log-reader';
 import { type MarkRecord, summarizeMark } from '../store/mark-record';
 import { applyHideMark, type Hide, toLaterHide } from './hides';
 import type { LogEngine } from './log-engine';
@@ -22,6 +22,24 @@ import type { LogEngine } from './log-engine';
  * together.
  */
 const MAX_REJECTED_VERSIONS = 10_000;
+
+/**
+ * How many lines at the end of the log a start searches for versions that a hide has overtaken. A limit is safe because
+ * every commit marks such versions, so one that a crash has left unmarked is in the last batches.
+ */
+const MAX_UNMARKED_LINES = 10_000;
+
+type FollowedLog = Pick<LogEngine, 'marks' | 'onCommit' | 'find' | 'head' | 'readAfter'>;
+
+/** A hub also starts with a corrupt log, so this returns what it can read. The engine reports the corruption. */
+async function readLastLines(engine: FollowedLog, afterSequence: number): Promise<LogLine[]> {
+  const lines: LogLine[] = [];
+  const read = async (): Promise<void> => {
+    for await (const page of readPages(engine, { afterSequence })) lines.push(...page);
+  };
+  await read().catch(onHubError(() => undefined, 'store_failed'));
+  return lines;
+}
 
 export class HiddenEntries {
   /** The sequence number of the last mark that has been applied. */
@@ -75,16 +93,28 @@ export class HiddenEntries {
   private recentRedactions: { readonly client: string; readonly redactedAtMs: number; readonly entryCount: number }[] =
     [];
 
-  /** Loads the log's marks, and then keeps up with new ones. Marks that arrive during the load are buffered. */
-  static async follow(engine: Pick<LogEngine, 'marks' | 'onCommit' | 'find'>): Promise<HiddenEntries> {
+  /** Loads the log's marks, and then keeps up with new ones. Lines that arrive during the load are buffered. */
+  static async follow(engine: FollowedLog): Promise<HiddenEntries> {
     const hiddenEntries = new HiddenEntries();
     const bufferedLines: LogLine[] = [];
     const unsubscribe = engine.onCommit((lines) => bufferedLines.push(...lines));
     const marks = await engine.marks();
+
+    // A version can't be overtaken before the first hide. After that, replay the last versions between their marks.
+    const lastMarkedSequence = engine.head().sequence - MAX_UNMARKED_LINES;
+    for (const mark of marks) {
+      if (hiddenEntries.coveredProjects.size > 0 && mark.sequence > lastMarkedSequence) break;
+      hiddenEntries.applyMark(mark);
+    }
+    const { lastMarkSequence, coveredProjects } = hiddenEntries;
+    const lastLines =
+      coveredProjects.size > 0 ? await readLastLines(engine, Math.max(lastMarkSequence, lastMarkedSequence)) : [];
+
     unsubscribe();
     engine.onCommit((lines) => hiddenEntries.applyMarks(lines));
-    const lastSequence = marks.at(-1)?.sequence ?? 0;
-    hiddenEntries.applyMarks([...marks, ...bufferedLines.filter(({ sequence }) => sequence > lastSequence)]);
+    const laterLines = [...marks, ...lastLines, ...bufferedLines].filter(({ sequence }) => sequence > lastMarkSequence);
+    const linesBySequence = new Map(laterLines.map((line) => [line.sequence, line]));
+    hiddenEntries.applyMarks([...linesBySequence.values()].sort((a, b) => a.sequence - b.sequence));
 
     for (const entry of hiddenEntries.awaitedEntries.values()) {
       const line = await engine.find(entry);

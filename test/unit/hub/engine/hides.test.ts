@@ -74,9 +74,11 @@ describe('a hide', () => {
     await mark('hidden');
     await engine.propose(publish(version(3), version(4)));
     assert.ok(hiddenEntries.keys.has('alpha/v3') && hiddenEntries.keys.has('alpha/v4'));
+    await engine.propose(publish(entry('other')));
+    assert.equal(await listReadable(), 'other');
     await markArrivedEntries(engine, hiddenEntries);
     await mark('shown');
-    assert.equal(await listReadable(), 'v4');
+    assert.equal(await listReadable(), 'v4 other');
   });
 
   it('outlasts a retraction, but not an unhide after it', async () => {
