@@ -347,12 +347,12 @@ async function removeUser(
   run.printResult('hub_removed', { removed: removedNames, invited: invitees, tokens, unconfirmed_nodes }, text);
   warnOfUnconfirmedNodes(run, unconfirmed_nodes);
   for (const person of flags.hide === true ? removedNames : []) {
-    const { count, notes } = await requestMark(run, {
+    const { count, entry_count, notes } = await requestMark(run, {
       mark: 'hidden',
       reason: `${person} was removed`,
       of: { person },
     });
-    const hiddenEntries = pluralize(count, 'entry', 'entries');
+    const hiddenEntries = pluralize(entry_count ?? count, 'entry', 'entries');
     const hiddenNotes = notes === undefined ? '' : ` and ${pluralize(notes, 'note')}`;
     io.stderr(`Hid ${hiddenEntries}${hiddenNotes} by ${person}. To undo: ctx hub unhide --person ${person}\n`);
   }

@@ -185,7 +185,7 @@ function describeResult(
   const isNumberOrBareId = entryRef !== undefined && !entryRef.includes('/');
   const [firstEntry] = isNumberOrBareId ? entries : [];
   const entryLabel = firstEntry === undefined ? '' : ` (${escapeLine(entryKey(firstEntry))})`;
-  const marked = `${pluralize(count, 'entry', 'entries')}${entryLabel}${noteLabel}${guideLabel}`;
+  const marked = `${pluralize(report.entry_count ?? count, 'entry', 'entries')}${entryLabel}${noteLabel}${guideLabel}`;
   return `${PAST_TENSE[mark]} ${marked}.\n${describeStillHidden(report.still_hidden)}${repeatNotice}${notices}`;
 }
 

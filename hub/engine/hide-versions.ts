@@ -3,8 +3,8 @@
 import { groupBy } from '../../core/base/group-by';
 import { entryKey, type EntryName, isEntryType } from '../../core/model/entry/entry';
 import { parseLineTail } from '../store/log-reader';
-import type { Hide, HideTarget } from './hides';
-import type { MarkedLog } from './marked-log';
+import type { HideTarget } from './hides';
+import { linkLostVersions, type MarkedLog } from './marked-log';
 
 /** A version's present state. If it was never hidden, `at` is when it arrived. */
 export interface VersionState extends HideTarget {
@@ -24,24 +24,12 @@ async function readState({ engine, hiddenEntries }: MarkedLog, origin: string, i
   return { origin, type: line.type, id, supersedes, isHidden, at, details: {}, isAwaited: isErased, isErased };
 }
 
-/** Links the versions that only marks know of to their neighbors, by entry key. */
-function linkMarkedVersions(hides: Iterable<Hide>): ReadonlyMap<string, readonly string[]> {
-  const neighbors = new Map<string, string[]>();
-  const link = (key: string, other: string): void => void neighbors.set(key, [...(neighbors.get(key) ?? []), other]);
-  for (const { origin, id, supersedes } of hides) {
-    if (supersedes === undefined) continue;
-    link(entryKey({ origin, id }), entryKey({ origin, id: supersedes }));
-    link(entryKey({ origin, id: supersedes }), entryKey({ origin, id }));
-  }
-  return neighbors;
-}
-
 /** Returns all versions of each entry that one of these versions belongs to. */
 export async function readEntries(
   context: MarkedLog,
   versions: readonly Pick<EntryName, 'origin' | 'id'>[],
 ): Promise<readonly (readonly VersionState[])[]> {
-  const neighbors = linkMarkedVersions(context.hiddenEntries.hides.values());
+  const neighbors = await linkLostVersions(context);
   const seenKeys = new Set<string>();
   const entries: VersionState[][] = [];
   for (const { origin, id } of versions) {

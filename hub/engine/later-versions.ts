@@ -36,6 +36,9 @@ export async function findCoveringHide(
       const line = await engine.find({ origin, id });
       supersedes = line && parseLineTail(line).supersedes;
     }
+    // So would a repair.
+    const lost = (await engine.readQuarantined?.())?.find((other) => entryKey(other) === key);
+    if (lost !== undefined && (await engine.find(lost)) === undefined) supersedes ??= lost.supersedes;
     if (supersedes !== undefined) ids.add(supersedes);
   }
   return undefined;

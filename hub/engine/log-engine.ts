@@ -15,6 +15,7 @@ import type { ClientDirectory } from '../state/client-directory';
 import type { Command, CommandResult } from '../state/commands';
 import type { HubState } from '../state/hub-state';
 import type { LogReader } from '../store/log-reader';
+import type { VersionLink } from '../store/quarantined-versions';
 import type { Store } from '../store/store';
 
 export interface EngineStatus {
@@ -90,6 +91,8 @@ export interface LogEngine extends LogReader {
   readonly durableEnd: () => Watermark;
   /** Returns the sequence numbers that repairs have dropped. Absent if the entries aren't in the data directory. */
   readonly gaps?: () => readonly Gap[];
+  /** Returns the versions that repairs have quarantined. Absent if the entries aren't in the data directory. */
+  readonly readQuarantined?: () => Promise<readonly VersionLink[]>;
   /** Transfers leadership before shutdown, if another node can take over. */
   readonly handOver: () => Promise<unknown>;
   /** Rejects new commands with `going_away`, finishes in-flight commands and closes the store. */
@@ -111,6 +114,7 @@ export const createStoreAccessors = (store: Store, state: HubState) =>
     check: () => store.checkLogExists(),
     durableEnd: () => store.durableEnd,
     gaps: () => store.gaps,
+    readQuarantined: () => store.readQuarantined(),
   }) satisfies Partial<LogEngine>;
 
 /** Lists the nodes that haven't applied a revocation yet. Call this after it, and add the result to the response. */

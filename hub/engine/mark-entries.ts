@@ -41,7 +41,7 @@ import { addLaterVersions, listOutgrown, readEntries } from './hide-versions';
 import { appendHideMarks, toLaterTime } from './hides';
 import { executeCommand, type LogEngine } from './log-engine';
 import { LogSummary, type NoteLine } from './log-summary';
-import type { MarkedLog } from './marked-log';
+import { linkLostVersions, type MarkedLog } from './marked-log';
 import { rememberLines } from './remember-lines';
 import { checkTakesNotes, eraseLateNote } from './write-notes';
 
@@ -136,7 +136,7 @@ async function findEntries(context: MarkContext, selection: Selection): Promise<
   if (firstVersion === undefined) return [];
   const { origin } = firstVersion;
   const entries: SelectedEntry[] = [];
-  for (const key of await summary.findVersions(entryKey(firstVersion))) {
+  for (const key of await summary.findVersions(entryKey(firstVersion), await linkLostVersions(context))) {
     const line = await engine.find({ origin, id: key.slice(origin.length + 1) });
     const entry = line && parseSelectedEntry(line, selection);
     if (entry !== undefined && isVisibleToAuthor(entry)) entries.push(entry);
@@ -193,6 +193,13 @@ function toRuleId(text: string): string {
 const readLabel = (line: LogLine): string | undefined =>
   parseRecordContent(parseStoredEntry(line).content)?.fields.get('Record');
 
+/** An ID names its entry even if the log has lost that version, as long as it has another. */
+async function findExactly(context: MarkContext, version: Pick<EntryName, 'origin' | 'id'>) {
+  if ((await context.engine.find(version)) !== undefined) return version;
+  const keys = await context.summary.findVersions(entryKey(version), await linkLostVersions(context));
+  return keys.size > 1 ? version : undefined;
+}
+
 /**
  * Finds an entry by what a user typed. Only operators get past the first step.
  * 1. The exact ID.
@@ -207,7 +214,7 @@ async function findEntryById(context: MarkContext, origin: string | undefined, r
   const id = hasAnyProjectPrefix ? reference.slice(ANY_PROJECT.length) : reference;
 
   // 1. The exact ID.
-  const exactMatch = origin === undefined ? undefined : await engine.find({ origin, id });
+  const exactMatch = origin === undefined ? undefined : await findExactly(context, { origin, id });
   const isOperator = author.ownership === undefined;
   if (exactMatch !== undefined || !isOperator) return exactMatch;
 
@@ -437,10 +444,11 @@ async function hideOrUnhide(context: MarkContext, request: MarkRequest): Promise
   const unmarkedNotes = notes.filter((note) => hiddenEntries.hiddenNoteIds.has(note.id) !== (kind === 'hidden'));
   await appendNoteMarks(engine, unmarkedNotes, kind, { client: author.client, details });
 
-  const { covered, stillHidden } = await markVersions(context, request, selected, details);
+  const { covered, entryCount, stillHidden } = await markVersions(context, request, selected, details);
   const coveredKeys = new Set(covered.map(entryKey));
   return {
     count: covered.length,
+    ...(entryCount < covered.length && { entry_count: entryCount }),
     entries: toMarkedEntries(found.filter((entry) => coveredKeys.has(entryKey(entry)))),
     others: [],
     ...(stillHidden > 0 && { still_hidden: stillHidden }),
@@ -454,7 +462,7 @@ async function markVersions(
   request: MarkRequest,
   selected: readonly Pick<EntryName, 'origin' | 'id'>[],
   details: HideDetails,
-): Promise<{ readonly covered: readonly EntryName[]; readonly stillHidden: number }> {
+): Promise<{ readonly covered: readonly EntryName[]; readonly entryCount: number; readonly stillHidden: number }> {
   const { engine, author } = context;
   const isHidden = request.mark === 'hidden';
   const isOneEntry = request.of.id !== undefined;
@@ -479,7 +487,11 @@ async function markVersions(
     await appendHideMarks(engine, targets, { client: author.client });
 
     const isDone = !isHidden || unmarked.length === 0 || round === MAX_ROUNDS;
-    if (isDone) return { covered, stillHidden: versions.length - covered.length };
+    if (isDone) {
+      const coveredVersions = new Set(covered);
+      const entryCount = entries.filter((entry) => entry.some((version) => coveredVersions.has(version))).length;
+      return { covered, entryCount, stillHidden: versions.length - covered.length };
+    }
     entries = await readEntries(context, selected);
   }
 }
@@ -510,6 +522,7 @@ async function redactAllVersions(context: MarkContext, request: MarkRequest, era
     if (unmarkedEntries.length === 0 || round > MAX_ROUNDS) {
       const report = {
         count: permittedEntries.length,
+        ...(selection.id !== undefined && permittedEntries.length > 1 && { entry_count: 1 }),
         entries: toMarkedEntries(permittedEntries),
         others: toMarkedEntries(entries.filter((entry) => !permitted.has(entry))),
       };

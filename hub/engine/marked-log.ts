@@ -1,6 +1,8 @@
 /** A log, together with what its marks withhold and how its versions are linked. */
 
+import { linkVersions } from '../store/quarantined-versions';
 import { HiddenEntries } from './hidden-entries';
+import { markArrivedEntries } from './later-versions';
 import type { LogEngine } from './log-engine';
 import { LogSummary } from './log-summary';
 
@@ -12,5 +14,14 @@ export interface MarkedLog {
 
 /** For work on a stopped hub. A running hub has all three in its context. */
 export async function openMarkedLog(engine: LogEngine): Promise<MarkedLog> {
-  return { engine, hiddenEntries: await HiddenEntries.follow(engine), summary: new LogSummary(engine) };
+  const hiddenEntries = await HiddenEntries.follow(engine);
+  // The next start looks for unmarked versions only at the end of the log.
+  await markArrivedEntries(engine, hiddenEntries);
+  return { engine, hiddenEntries, summary: new LogSummary(engine) };
+}
+
+/** Links the versions that the log may have lost to their neighbors, by entry key. Hides and the quarantine name them. */
+export async function linkLostVersions(log: MarkedLog): Promise<ReadonlyMap<string, readonly string[]>> {
+  const quarantined = (await log.engine.readQuarantined?.()) ?? [];
+  return linkVersions([...log.hiddenEntries.hides.values(), ...quarantined]);
 }

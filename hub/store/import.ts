@@ -23,11 +23,8 @@ import { parseMarks } from './log-reader';
 
 const stampedSchema = z.object(stampedFields);
 
-/** Matches a mark or a redacted entry. */
-const contentlessLineSchema = z.union([
-  z.looseObject({ type: z.literal('mark') }),
-  z.looseObject({ content: z.string().regex(/^ +$/) }),
-]);
+const markLineSchema = z.looseObject({ type: z.literal('mark') });
+const erasedLineSchema = z.looseObject({ content: z.string().regex(/^ +$/) });
 
 export type ImportLine = { readonly lineNumber: number; readonly entry: StampedEntry };
 export type BadImportLine = { readonly lineNumber: number; readonly reason: string };
@@ -40,7 +37,8 @@ function parseEntry(text: string, converter: LegacyEntryConverter): StampedEntry
   } catch (error) {
     return getErrorMessage(error);
   }
-  if (contentlessLineSchema.safeParse(value).success) return 'it has no content to import';
+  if (markLineSchema.safeParse(value).success) return 'it is a reply, a flag or another mark, and not an entry';
+  if (erasedLineSchema.safeParse(value).success) return 'its text was erased';
   // Lines from the original hub have no `client` field.
   if (typeof value === 'object' && value !== null && !('client' in value)) {
     const parseResult = legacyEntrySchema.safeParse(value);

@@ -6,12 +6,12 @@
 import path from 'node:path';
 import { getErrorMessage } from '../../core/base/errors';
 import { entryKey, type Mark } from '../../core/model/entry/entry';
-import { findStringEnd, LF, SPACE } from '../../core/model/protocol/log-line';
+import { SPACE } from '../../core/model/protocol/log-line';
 import type { Disk } from '../data-dir/disk';
 import { closeAfter, removeIfExists } from '../data-dir/durable-file';
-import { CONTENT_PREFIX } from './integrity/interrupted-writes';
 import { readFileChunks } from './integrity/read-chunks';
 import { blankTexts } from './redaction';
+import { splitTexts } from './split-texts';
 
 export const REPLACED_FOLDER_PREFIX = 'before-restore-';
 /** What `ctx hub recover` has replaced includes the Raft log, but no `entries.jsonl`. */
@@ -47,21 +47,6 @@ export async function listReplacedLogs(disk: Disk, dataDir: string): Promise<str
     if ((await disk.stat(file)) !== undefined) logs.push(file);
   }
   return logs;
-}
-
-/** Yields each line's text, and the fields before and after it. A line may be torn, or have lost its newline. */
-function* splitTexts(bytes: Buffer) {
-  for (let field = bytes.indexOf(CONTENT_PREFIX); field !== -1;) {
-    const start = field + CONTENT_PREFIX.length;
-    const newline = bytes.indexOf(LF, start);
-    const lineEnd = newline === -1 ? bytes.length : newline;
-    const closingQuote = findStringEnd(bytes.subarray(0, lineEnd), start);
-    const end = closingQuote === -1 ? lineEnd : closingQuote;
-
-    const head = bytes.toString('latin1', Math.max(0, bytes.lastIndexOf('{"id":"', field)), field);
-    yield { start, end, head, tail: bytes.toString('latin1', end, lineEnd) };
-    field = bytes.indexOf(CONTENT_PREFIX, start);
-  }
 }
 
 /**

@@ -52,8 +52,11 @@ export function parseLineTail(
   line: LogLine,
 ): Pick<StoredEntry, 'client' | 'received_at' | 'supersedes' | 'meta' | 'content_sha256'> {
   const { bytes, parts } = line instanceof StoredLine ? line : new StoredLine(line.bytes);
-  return JSON.parse(`{${Buffer.from(bytes.subarray(parts.tailStart, parts.tailEnd)).toString('utf8')}}`) as StoredEntry;
+  return parseTail(bytes, parts);
 }
+
+export const parseTail = (bytes: Uint8Array, { tailStart, tailEnd }: LineParts): ReturnType<typeof parseLineTail> =>
+  JSON.parse(`{${Buffer.from(bytes.subarray(tailStart, tailEnd)).toString('utf8')}}`) as StoredEntry;
 
 /**
  * Joins lines into a dedicated buffer that can be transferred to a worker thread. A small Buffer can't be transferred,

@@ -7,7 +7,7 @@
 
 import path from 'node:path';
 import { tryParseJson } from '../../core/base/try-parse-json';
-import { entryKey, type Mark, type StampedEntry } from '../../core/model/entry/entry';
+import { entryKey, type Mark } from '../../core/model/entry/entry';
 import {
   readAscii,
   CONTENT_HASH_CHARS,
@@ -35,12 +35,14 @@ import {
   type TextLocation,
 } from './integrity/interrupted-writes';
 import { readFileChunks } from './integrity/read-chunks';
-import { parseMarks } from './log-reader';
+import { parseMarks, parseTail } from './log-reader';
+import { findQuarantinedVersions, type VersionLink } from './quarantined-versions';
 
 export function locateText(bytes: Uint8Array, parts: LineParts, offset: number): TextLocation {
   const { start, contentStart, contentEnd, contentHashStart } = parts;
   return {
     ...readEntryName(bytes, parts),
+    supersedes: parseTail(bytes, parts).supersedes,
     offset: offset + contentStart - start,
     length: contentEnd - contentStart,
     content_sha256: readAscii(bytes, contentHashStart, contentHashStart + CONTENT_HASH_CHARS),
@@ -144,24 +146,30 @@ export async function blankCopies(
     if (bytes === undefined || bytes.length === 0) continue;
     texts ??= await Promise.all(locations.map(async (location) => [location, await readContent(location)] as const));
     const ranges = texts.flatMap(([location, text]) => findCopies(bytes, location, text));
-    if (name === DISCARDED_FILE || name.endsWith('.rejected')) {
-      for (const edit of findUncommittedEdits(bytes, locations)) ranges.push(...findCopiesById(bytes, edit));
-    }
+    for (const version of findOtherVersions(name, bytes, locations)) ranges.push(...findCopiesById(bytes, version));
     if (ranges.length > 0) await closeAfter(await disk.open(copyFile, 'update'), (file) => blankTexts(file, ranges));
   }
 }
 
-type Version = Pick<StampedEntry, 'origin' | 'id' | 'supersedes'>;
+/** Finds the versions of erased entries that only this file has. */
+function findOtherVersions(
+  name: string,
+  bytes: Buffer,
+  erasedVersions: readonly VersionLink[],
+): readonly VersionLink[] {
+  if (name.endsWith('.quarantine')) return findQuarantinedVersions(bytes, erasedVersions);
+  return name === DISCARDED_FILE || name.endsWith('.rejected') ? findUncommittedEdits(bytes, erasedVersions) : [];
+}
 
 /**
  * Finds the later versions of erased ones among a node's discarded entries. They were written before the erasure, so
  * they may have its text, and the entrance would reject them.
  */
-function findUncommittedEdits(bytes: Buffer, erasedVersions: readonly Version[]): Version[] {
+function findUncommittedEdits(bytes: Buffer, erasedVersions: readonly VersionLink[]): VersionLink[] {
   const lines = bytes.toString('utf8').split('\n');
-  const versions = lines.map((line) => tryParseJson(line) as Version | undefined);
+  const versions = lines.map((line) => tryParseJson(line) as VersionLink | undefined);
   const erasedKeys = new Set(erasedVersions.map(entryKey));
-  const edits: Version[] = [];
+  const edits: VersionLink[] = [];
   // A node stores an edit after the version that it supersedes.
   for (const version of versions) {
     if (version?.supersedes === undefined) continue;
@@ -173,7 +181,7 @@ function findUncommittedEdits(bytes: Buffer, erasedVersions: readonly Version[])
 }
 
 /** Finds the content of a version's lines, including torn ones. */
-function findCopiesById(bytes: Buffer, { id, origin }: Version): Range[] {
+function findCopiesById(bytes: Buffer, { id, origin }: VersionLink): Range[] {
   const ranges: Range[] = [];
   const idPrefix = Buffer.from(`{"id":"${id}",`);
   for (
@@ -196,7 +204,7 @@ function findCopiesById(bytes: Buffer, { id, origin }: Version): Range[] {
 }
 
 /** Finds copies of an entry. If a line's ID is corrupt, the line is matched by content instead. */
-function findCopies(bytes: Buffer, version: Version, text: Uint8Array): readonly Range[] {
+function findCopies(bytes: Buffer, version: VersionLink, text: Uint8Array): readonly Range[] {
   const ranges = findCopiesById(bytes, version);
   const contentField = Buffer.concat([CONTENT_PREFIX, text, Buffer.from('"')]);
   for (

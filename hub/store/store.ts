@@ -1,12 +1,12 @@
 /** The running hub's store. Writes batches durably and reads the log. The engine must not append concurrently. */
 
-import { HubError, onHubError } from '../../core/base/errors';
+import { getErrorMessage, HubError, onHubError } from '../../core/base/errors';
 import type { Cursor } from '../../core/model/protocol/log-line';
 import { assertClientsNotEdited, writeClients } from '../data-dir/clients-file';
 import type { DataFiles } from '../data-dir/data-directory';
 import { type Disk, isDiskFull } from '../data-dir/disk';
 import type { DiskReserve } from '../data-dir/disk-reserve';
-import { removeIfExists, ReplaceError } from '../data-dir/durable-file';
+import { readWholeFile, removeIfExists, ReplaceError } from '../data-dir/durable-file';
 import { DATA_FORMAT, type Gap, type Meta, type Watermark, writeMeta } from '../data-dir/meta-file';
 import type { ClientTable } from '../state/client-table';
 import { HubState } from '../state/hub-state';
@@ -17,6 +17,7 @@ import { type ErasedLine, eraseInOldLogs, listErasedNames } from './log-copies';
 import type { LogFile } from './log-file';
 import { LogRanges } from './log-ranges';
 import { concatLines, type LogLine, parseMark } from './log-reader';
+import { listQuarantinedVersions, type VersionLink } from './quarantined-versions';
 import { beginRedaction, blankCopies, endRedaction, getRedactedSequences } from './redaction';
 
 interface StoreDeps {
@@ -43,6 +44,7 @@ export class Store extends LogRanges {
   private meta: Meta;
   /** The position of the last line in the log. Only advances after a batch is durable. */
   durableEnd: Watermark;
+  private quarantined: Promise<readonly VersionLink[]> | undefined;
   private checkpointLength: number;
   private readonly verification: Promise<void> | undefined;
   initialClients: ClientTable;
@@ -61,6 +63,18 @@ export class Store extends LogRanges {
 
   get gaps(): readonly Gap[] {
     return this.meta.gaps;
+  }
+
+  /** The file is read once, because a repair needs a stopped hub. The hub works without it. */
+  readQuarantined(): Promise<readonly VersionLink[]> {
+    this.quarantined ??= readWholeFile(this.deps.disk, this.files.quarantine).then(
+      (bytes) => (bytes === undefined ? [] : listQuarantinedVersions(bytes)),
+      (error: unknown) => {
+        this.warn(`Could not read ${this.files.quarantine}: ${getErrorMessage(error)}`);
+        return [];
+      },
+    );
+    return this.quarantined;
   }
 
   /**

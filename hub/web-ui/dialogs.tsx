@@ -80,6 +80,7 @@ function RedactDialog({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   const send = async (): Promise<JSX.Element> => {
     const {
       count,
+      entry_count,
       copies = [],
       warning,
     } = await state.sendAdminRequest('mark', {
@@ -89,7 +90,7 @@ function RedactDialog({ entry }: { readonly entry: EntryDetail }): JSX.Element {
     });
     return (
       <>
-        <p>Redacted {formatEntryCount(count)}.</p>
+        <p>Redacted {formatEntryCount(entry_count ?? count)}.</p>
         {warning === undefined ? null : <p>{warning}</p>}
         {copies.length === 0 ? null : (
           <p>

@@ -84,9 +84,9 @@ const InviteDialog = (): JSX.Element => (
  */
 const hideAll = (person: string): Promise<string> =>
   state.sendAdminRequest('mark', { mark: 'hidden', reason: `${person} was removed`, of: { person } }).then(
-    ({ count, notes }) => {
+    ({ count, entry_count, notes }) => {
       const hiddenNotes = notes === undefined ? '' : ', and their replies and flags';
-      return `Hid ${formatEntryCount(count)}${hiddenNotes}. To unhide them, run: ctx hub unhide --person ${person}`;
+      return `Hid ${formatEntryCount(entry_count ?? count)}${hiddenNotes}. To unhide them, run: ctx hub unhide --person ${person}`;
     },
     (error: unknown) => `Couldn’t hide the entries: ${getErrorMessage(error)}`,
   );

@@ -5,7 +5,7 @@
  * and `Checkout.flag` call this.
  */
 
-import { HubError } from '../../base/errors';
+import { HubError, onHubError } from '../../base/errors';
 import { MAX_REASON_LENGTH, REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { withLock } from '../../machine/files/file-lock';
 import type { Env } from '../../machine/files/platform';
@@ -16,6 +16,7 @@ import { checkReason } from '../../model/protocol/secret-scanner';
 import { eraseRetracted, findRemainingCopies } from '../cache/erase-retracted';
 import { readVersions } from '../outbox/entry-versions';
 import { Outbox } from '../outbox/outbox';
+import { isRetracted } from '../outbox/share-ledger';
 import { projectPaths } from '../project/project-directory';
 import { requireConnection } from '../state/connection-file';
 import { type HubFolder, ensureHubFolder } from '../state/hub-folder';
@@ -62,6 +63,50 @@ export async function flagEntry(
   await sendMark(projectDir, { mark: flag, reason, of: { origin, type, id: newestVersion?.id ?? id } }, options);
 }
 
+function mergeReports(first: MarkReport, second: MarkReport): MarkReport {
+  const erasedNumbers = new Set(second.entries.map(({ sequence }) => String(sequence)));
+  const repeats = [...(first.repeats ?? []), ...(second.repeats ?? [])].filter(({ name }) => !erasedNumbers.has(name));
+  const notes = (first.notes ?? 0) + (second.notes ?? 0);
+  return {
+    ...first,
+    ...second,
+    count: first.count + second.count,
+    entries: [...first.entries, ...second.entries],
+    others: [...first.others, ...second.others],
+    copies: [...(first.copies ?? []), ...(second.copies ?? [])],
+    repeats: [...new Map(repeats.map((repeat) => [repeat.name, repeat])).values()],
+    ...(notes > 0 && { notes }),
+  };
+}
+
+/**
+ * If the hub has lost a version, it can't tell that those before and after it are one entry. This folder can, so it also
+ * names each version that it has sent, and that the hub's report lacks.
+ */
+async function retractAllParts(projectDir: string, folder: HubFolder, id: string, options: MarkOptions) {
+  const retract = (versionId: string): Promise<MarkReport> =>
+    sendMark(projectDir, { mark: 'redacted', reason: '', of: { id: versionId } }, options);
+  const versions = (await readVersions(folder)).get(id) ?? [];
+  let report = await retract(id);
+
+  for (const version of versions) {
+    const isReported = (entry: Pick<EntryName, 'id'>): boolean =>
+      [...report.entries, ...report.others].some((other) => other.id === entry.id);
+    // A long list is cut short, and then it doesn't show what is missing.
+    if (report.entries.length < report.count) break;
+    if (version.entry === undefined || isRetracted(version) || isReported(version)) continue;
+
+    const part = await retract(version.id).catch(
+      onHubError((error) => {
+        if (error.subcode !== 'unknown_entry' && error.code !== 'forbidden') throw error;
+      }),
+    );
+    if (part === undefined || part.entries.some(isReported)) continue;
+    report = mergeReports(report, part);
+  }
+  return report;
+}
+
 const SEND_LOCK_TIMEOUT_MS = 10_000;
 
 /**
@@ -75,7 +120,7 @@ export async function retractVersions(projectDir: string, id: string, options: M
   const wasQueued = await withLock(outbox.folder.sendLock, lockOptions, () => outbox.removeQueuedVersions(id));
 
   try {
-    const report = await sendMark(projectDir, { mark: 'redacted', reason: '', of: { id } }, options);
+    const report = await retractAllParts(projectDir, outbox.folder, id, options);
     const ids = report.entries.map((entry) => entry.id);
     await outbox.eraseText(ids);
     const files = await eraseLocally(outbox.folder, options.env, ids);

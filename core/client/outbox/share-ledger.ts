@@ -37,7 +37,7 @@ export interface SharedRecord {
   readonly unconfirmed?: boolean | undefined;
 }
 
-export const isRetracted = (record: SharedRecord | undefined): boolean =>
+export const isRetracted = (record: Pick<SharedRecord, 'redacted' | 'retracted'> | undefined): boolean =>
   record?.redacted === true && record.retracted === true;
 
 /** What a folder knows about a retracted version that it has had. */

@@ -212,6 +212,8 @@ export type Repeat = InferLazy<typeof repeatSchema>;
 const markReportSchema = () =>
   z.object({
     count: z.int().min(0),
+    /** How many entries the counted versions belong to, if those are fewer. */
+    entry_count: z.int().min(0).optional(),
     /** The affected entries. The list may be truncated. */
     entries: z.array(markedEntrySchema()),
     /** Other authors' versions of the same entry, which this client isn't allowed to retract. */

@@ -18,6 +18,7 @@ export const CONTENT_PREFIX = Buffer.from('"content":"');
 const locationSchema = z.object({
   id: z.string(),
   origin: z.string(),
+  supersedes: z.string().optional(),
   /** The offset of the content's first byte, after the opening quote. */
   offset: z.int().min(0),
   length: z.int().min(0),

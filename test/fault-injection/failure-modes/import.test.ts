@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { entry as createEntry } from '../../support/entries';
 import { expectHealth } from '../../support/hub-health';
 import { filledData, hubCommand, logEntries, logFile, readJson } from '../../support/hub-log';
 import { startHub } from '../../support/hub-process';
@@ -27,6 +28,23 @@ const counts = (stdout: string): unknown[] => {
 
 describe('FM-37: import', () => {
   after(removeTempDirs);
+
+  it('counts an edited entry once when it is hidden or redacted, and says why it leaves those lines out', async () => {
+    const hub = await startHub();
+    const journal = path.join(tempDir('ctx-import'), 'journal.jsonl');
+    const versions = [createEntry('door'), createEntry('door-2', { supersedes: 'door' }), createEntry('gate')];
+    fs.writeFileSync(journal, versions.map((version) => `${JSON.stringify(version)}\n`).join(''));
+    const print = async (...args: string[]): Promise<string> => (await hubCommand(hub.dataDir, ...args)).stdout;
+    await print('import', journal);
+    assert.match(await print('hide', '--project', 'alpha'), /^Hid 2 entries/);
+    assert.match(await print('unhide', '1'), /^Unhid 1 entry/);
+    assert.match(await print('redact', '1'), /^Redacted 1 entry/);
+    await hub.stop();
+
+    const { stderr } = await hubCommand(await filledData(1), 'import', logFile(hub.dataDir));
+    assert.match(stderr, /line 1 was not imported: its text was erased/);
+    assert.match(stderr, /line 4 was not imported: it is a reply, a flag or another mark/);
+  });
 
   it('imports each entry once, whether the hub is running or stopped and the import is repeated or interrupted', async () => {
     const source = await filledData(200);

@@ -116,6 +116,30 @@ describe('FM-25: quarantine', () => {
     await hub.stop();
   });
 
+  it('a retraction erases the versions on both sides of one that is gone without a trace', async () => {
+    let hub = await startHub();
+    const shop = await startProject(await joinTeam(hub, 'ada'), 'shop');
+    const web = await startProject(await joinTeam(hub, 'bob'), 'web');
+    await shop.print('add', 'convention', 'The code is walrus', '--id', 'door', '--share');
+    const file = path.join(shop.cwd, '.context', 'CONVENTIONS.md');
+    for (let count = 0; count < 2; count++) {
+      fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace('walrus', 'walrus again'));
+      await shop.print('share', '--changed');
+    }
+    await hub.stop();
+    saveLog(hub.dataDir, logText(hub.dataDir).toSpliced(1, 1));
+    assert.equal((await hubCommand(hub.dataDir, 'repair', '--accept-gap')).code, 0);
+    hub = await startHub({ dataDir: hub.dataDir, args: ['--port', String(hub.port)] });
+    await shop.print('sync');
+    assert.match(await web.print('list'), /walrus/);
+
+    const output = await shop.print('retract', 'door');
+    assert.match(output, /2 versions/);
+    assert.doesNotMatch(output, /ctx hub redact 3/);
+    assert.doesNotMatch(logText(hub.dataDir).join('\n'), /walrus/);
+    await hub.stop();
+  });
+
   it('the next start accepts and reports exactly the lines that an operator quarantined manually', async () => {
     const dataDir = await filledData(8);
     const quarantine = path.join(dataDir, 'entries.jsonl.quarantine');
