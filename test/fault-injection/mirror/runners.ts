@@ -75,6 +75,7 @@ export class Runner {
       lines: new ProjectLines(engine),
       listGuideHolds: (project: string) => this.service.context.guides.listHolds(project),
       mirrorAdmin: new MirrorAdmin({ engine, audit } as never, () => false),
+      getSalt: () => 'salt',
     } as unknown as PassContext['hub'];
     this.store = new GuideStore(this.dataDir, engine.clients, () => undefined);
     const state = new SharedState(engine, this.dataDir, shareLists);
