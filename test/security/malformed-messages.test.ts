@@ -163,7 +163,7 @@ describe('malformed messages', () => {
       const answer = await client.next((message) => message['request'] === at);
       assert.equal(answer['kind'], 'published', `${who}: ${JSON.stringify(answer)}`);
     }
-    const places = /"(?:id|received_at|digest)":"[^"]*"|"sequence":\d+/g;
+    const places = /"(?:id|received_at|nonce|digest)":"[^"]*"|"sequence":\d+/g;
     const lines = log().slice(before).trimEnd().split('\n');
     assert.equal(lines.length, FORMS.length);
     assert.deepEqual([...new Set(lines.map((line) => line.replaceAll(places, '')))].length, 1, lines.join('\n'));

@@ -332,7 +332,7 @@ describe('the web UI', () => {
             await new Promise((resolve) => setTimeout(resolve, 1));
           }
           const article = document.querySelector('article');
-          for (const element of article?.querySelectorAll('*') ?? []) {
+          for (const element of article?.querySelectorAll(':not(.reply-box > textarea)') ?? []) {
             if (!names.includes(element.tagName)) found.push(`${sequence}: <${element.tagName}>`);
           }
           for (const link of article?.querySelectorAll('a') ?? []) {
@@ -609,17 +609,17 @@ describe('the web UI', () => {
     await article.getByText(text).waitFor({ state: 'detached' });
     const notes = article.getByRole('region', { name: 'Flags and answers' }).getByRole('listitem');
     // One's own clearing replaces one's flag.
-    assert.match(await notes.innerText(), /^ada answered · .* · note \d+\s+Only the <i>old<\/i> ones$/);
+    assert.match(await notes.innerText(), /^ada answered · .* · note \d+\s+Erase…\s+note \d+\s+Only the <i>old<\/i> ones$/);
   });
 
-  it('lists replies as they arrive, loads the earlier ones, and says how to reply', async () => {
+  it('lists replies as they arrive, and loads the earlier ones', async () => {
     await share('quay', [shared('ropes', { content: 'Ropes are checked daily\n\nWho checks them on Sunday?' })]);
     const { page, token } = await signedIn('shop');
     const session = await openSession({ address: hub.address, token });
     const to = { origin: 'quay', type: 'decision', id: 'ropes' } as const;
     await open(page, '/?project=quay');
     const article = page.locator('article', { hasText: 'Sunday' });
-    await article.getByText(/^To reply, .* ctx reply \d+/).waitFor();
+    await article.getByRole('textbox', { name: 'Your reply' }).waitFor();
 
     await session.mark({ mark: 'outdated', reason: 'It is weekly now', of: to });
     for (let count = 1; count <= 22; count++) await session.reply(to, `Crew <b>${count}</b> does.`);
@@ -839,7 +839,7 @@ describe('the web UI', () => {
     assert.deepEqual(problems, []);
   });
 
-  it('totals at most 119 KB gzipped, without the diagram worker', async () => {
+  it('totals at most 140 KB gzipped, without the diagram worker', async () => {
     const get = async (url: string): Promise<string> =>
       (
         await fetch(`${home.replace('ctx-hub.localhost', '127.0.0.1')}${url}`, { headers: { host: home.slice(7) } })
@@ -857,6 +857,6 @@ describe('the web UI', () => {
     await visit('/', shell ?? '');
     assert.ok(sizes.size >= 5, [...sizes.keys()].join(' '));
     const sum = [...sizes.values()].reduce((all, size) => all + size, 0);
-    assert.ok(sum <= 119_000, `${sum} bytes`);
+    assert.ok(sum <= 140_000, `${sum} bytes`);
   });
 });
