@@ -97,7 +97,7 @@ export async function listUnsubscribed(
   { types, origins, since }: Extract<Request, { kind: 'for_you' }>,
   caller: Identity,
 ): Promise<AdminResponse> {
-  const { engine, auth, feed } = context;
+  const { auth, feed } = context;
   const project = caller.kind === 'client' ? caller.project : undefined;
   const recipient = {
     client: '',

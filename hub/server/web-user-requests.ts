@@ -7,7 +7,7 @@ import type { SessionIdentity } from './authenticator';
 import { getUserName } from './for-you';
 import { hasPermission } from './permissions';
 
-export const WEB_USER_REQUESTS: Partial<Record<RequestKind, 'page_reply' | 'page_done'>> = {
+const WEB_USER_REQUESTS: Partial<Record<RequestKind, 'page_reply' | 'page_done'>> = {
   reply: 'page_reply',
   note_erase: 'page_reply',
   user_names: 'page_reply',
