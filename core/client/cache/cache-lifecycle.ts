@@ -67,6 +67,17 @@ export async function releaseCache(
   if (!isUsedByOtherProject) await entryCache.remove();
 }
 
+/**
+ * Deletes the entries that a hub's projects have fetched outside their subscriptions. It covers every project, because
+ * one that shares a cache never gets the log lines that another has already stored there.
+ */
+export async function removeUnsubscribedCaches(env: Env, currentConnection: Connection): Promise<void> {
+  const connections = (await listConnectedProjects(env)).map(({ connection }) => connection);
+  for (const connection of [currentConnection, ...connections]) {
+    if (isSameHub(connection, currentConnection)) await createUnsubscribedCache(env, connection).entries.remove();
+  }
+}
+
 /** Copies the entries that match the new subscription, so that they can be searched before the next sync. */
 async function copySubscribedEntries(sourceCache: EntryCache, env: Env, connection: Connection): Promise<void> {
   const targetCache = createProjectCache(env, connection, doNothing).entries;

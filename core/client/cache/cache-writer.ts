@@ -39,7 +39,7 @@ import type { HubFolder } from '../state/hub-folder';
 import type { HubSession, FeedFilter } from '../transport/hub-session';
 import { readRetractedIds } from '../transport/mark-pages';
 import { readAuthorizedSequence, saveAuthorizedSequence } from './authorized-position';
-import { freezeCache, releaseCache, unfreezeCache } from './cache-lifecycle';
+import { freezeCache, releaseCache, removeUnsubscribedCaches, unfreezeCache } from './cache-lifecycle';
 import { ExportScheduler } from './export-scheduler';
 import type { Journal } from './journal';
 import { LedgerUpdater } from './ledger-updater';
@@ -50,7 +50,6 @@ import {
   openProjectCache,
   type ProjectCache,
   createProjectCache,
-  createUnsubscribedCache,
   buildCacheView,
 } from './project-cache';
 import { fetchMissingNotes } from './upgrade/missing-notes';
@@ -166,9 +165,8 @@ export class CacheWriter {
     const isAhead = cursor.sequence > getSequence(this.appliedCursor);
     const incoming = classifyIncoming(entries, this.incomingFilter);
     const { receivedEntries, localEntries, marks, skippedCount } = incoming;
-    // That database follows no marks. It is fetched again when the user next looks at "For you".
-    if (marks.some(({ kind }) => kind === 'hidden'))
-      await createUnsubscribedCache(this.options.env, this.connection).entries.remove();
+    // Those databases follow no marks. They are fetched again when the user next looks at "For you".
+    if (marks.some(({ kind }) => kind === 'hidden')) await removeUnsubscribedCaches(this.options.env, this.connection);
     if (isAhead) {
       const outcome = await this.storeInCache(batch, incoming);
       if (outcome === 'behind') {

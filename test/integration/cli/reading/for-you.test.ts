@@ -233,6 +233,21 @@ describe('For you', function () {
     }
   });
 
+  it('keeps no copy of a hidden entry in a project whose cache another project has synced', async () => {
+    const user = await joinTeam(hub, 'max');
+    user.env['CTX_WAIT_SECONDS'] = '20';
+    const idle = await startProject(user, 'stall');
+    const active = await startProject(user, 'booth');
+    for (const project of [idle, active]) await project.print('connection', 'subscribe', 'decision');
+    await share(ada, 'shelved', '@max, cedar finch');
+    await ada.print('reply', 'shelved', 'Or the cedar wren');
+    assert.deepEqual(await listOpen(idle), ['@max, cedar finch']);
+
+    await operate(hub, 'hide', 'shop/shelved');
+    for (const project of [active, idle]) await project.print('sync');
+    assert.deepEqual(filesWith(path.dirname(idle.cwd), 'cedar'), []);
+  });
+
   it("gives nothing that the user's read limits exclude", async () => {
     const lou = await join(hub, 'lou', 'press');
     await share(ada, 'secret', '@lou, the pelican?');
