@@ -32,6 +32,11 @@ import { addOtherViews, getViewKey, getViewLimits, type ViewMark } from './read-
 
 const FORMAT = 1;
 
+interface DoneMark extends ViewMark {
+  /** When it was last stored. A later mention can't have been read, even if a restored hub gave it an old number. */
+  readonly writtenAt?: string | undefined;
+}
+
 export interface StoredReadMark extends ViewMark {
   /** The hub's time at `upTo`. A restored hub reuses sequence numbers, but not times. */
   readonly upToTime?: string | undefined;
@@ -42,7 +47,7 @@ export interface StoredReadMark extends ViewMark {
   /** Whether the mark was taken over from the editor's workspace state, which happens at most once. */
   readonly isSeeded?: boolean | undefined;
   /** The mark as it was while reading still took a mention off "For you". Those mentions count as done. */
-  readonly doneMark?: ViewMark | undefined;
+  readonly doneMark?: DoneMark | undefined;
 }
 
 const NOTHING_READ: ReadMark = { upTo: 0, beyond: [] };
@@ -63,18 +68,19 @@ function isReadMark(value: unknown): value is StoredReadMark {
  * @returns `undefined` if a newer version wrote the file
  */
 async function readMarks(file: string): Promise<MarksByView | undefined> {
-  const text = (await readRegularFile(file))?.bytes.toString('utf8') ?? '';
+  const { bytes, stats } = (await readRegularFile(file)) ?? {};
+  const text = bytes?.toString('utf8') ?? '';
   const { format, marks } = (tryParseJson(text) ?? {}) as { readonly format?: number; readonly marks?: object };
   if (format !== undefined && format > FORMAT) return undefined;
   const validMarks = Object.entries(marks ?? {}).filter(([, mark]) => isReadMark(mark)) as [string, StoredReadMark][];
-  return Object.fromEntries(validMarks.map(([viewKey, mark]) => [viewKey, withDoneMark(mark)]));
+  return Object.fromEntries(validMarks.map(([viewKey, mark]) => [viewKey, withDoneMark(mark, stats?.mtime)]));
 }
 
 /** A mark that lacks the field hasn't been written since Done was added, so all that it has read is done. */
-function withDoneMark(mark: StoredReadMark): StoredReadMark {
+function withDoneMark(mark: StoredReadMark, writeTime: Date | undefined): StoredReadMark {
   if (isReadMark(mark.doneMark)) return mark;
   const { upTo, beyond, startedAt, upToByProject } = mark;
-  return { ...mark, doneMark: { upTo, beyond, startedAt, upToByProject } };
+  return { ...mark, doneMark: { upTo, beyond, startedAt, upToByProject, writtenAt: writeTime?.toISOString() } };
 }
 
 async function editMarks(file: string, edit: (marks: MarksByView) => Promise<MarksByView>): Promise<void> {
@@ -234,11 +240,12 @@ export async function loadReadMark(paths: ProjectPaths, env: Env): Promise<Store
 }
 
 /** Loads what the user had read in any project while reading still took a mention off "For you". */
-export async function loadDoneMark(env: Env, connection: Connection): Promise<ReadMark> {
+export async function loadDoneMark(env: Env, connection: Connection): Promise<DoneMark> {
   const marks = (await readMarks(getReadMarksPath(env, connection.hub_id))) ?? {};
   const doneMarks = new Map(Object.entries(marks).map(([key, mark]) => [key, mark.doneMark ?? NOTHING_READ]));
+  const writtenAt = Object.values(marks).find(({ doneMark }) => doneMark?.writtenAt)?.doneMark?.writtenAt;
   // No view is the reader's own here, so that none counts for entries that it never received.
-  return addOtherViews(getViewKey({}), NOTHING_READ, doneMarks);
+  return addOtherViews(getViewKey({}), { ...NOTHING_READ, writtenAt }, doneMarks);
 }
 
 /** Lists the user's hidden entries whose notice hasn't reached this state. */

@@ -85,7 +85,10 @@ function combine<Item extends { readonly entry: ReceivedView }>(
 async function listReadBeforeDone(env: Env, connection: Connection, mentioned: readonly MentionedEntry[]) {
   if (mentioned.length === 0) return [];
   const mark = await loadDoneMark(env, connection);
-  return mentioned.flatMap(({ entry, mentions }) => mentions.filter((mention) => isMentionRead(mention, entry, mark)));
+  const { writtenAt = '' } = mark;
+  return mentioned.flatMap(({ entry, mentions }) =>
+    mentions.filter((mention) => mention.at <= writtenAt && isMentionRead(mention, entry, mark)),
+  );
 }
 
 const NOTHING: UserForYou = { mentioned: [], replied: [], answers: [], names: [], unsubscribedFlags: [] };

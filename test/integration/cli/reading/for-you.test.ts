@@ -151,6 +151,20 @@ describe('For you', function () {
       assert.deepEqual(await listOpen(machine), ['@eve, two.']);
   });
 
+  it("doesn't count a later mention as read before Done existed, although a restored hub gave it an old number", async () => {
+    const ned = await join(hub, 'ned', 'wiki');
+    const folder = path.join(ned.cwd, '..', '.ctx', 'read');
+    const file = path.join(folder, fs.readdirSync(folder).find((name) => name.endsWith('.json')) ?? '');
+    fs.writeFileSync(file, JSON.stringify({ format: 1, marks: { ' ': { upTo: 10_000, beyond: [] } } }));
+    await share(ada, 'restored', '@ned, is it back?');
+    assert.deepEqual(await listOpen(ned), ['@ned, is it back?']);
+
+    // This stores the mark again.
+    await share(ada, 'restored-too', '@ned, and this?');
+    await ned.print('feed', '--done', 'shop/restored-too');
+    assert.deepEqual(await listOpen(ned), ['@ned, is it back?']);
+  });
+
   it('says what --done did, and changes nothing if an ID is wrong', async () => {
     const gil = await join(hub, 'gil', 'lab');
     await share(ada, 'asks', '@gil, yes?');
