@@ -6,11 +6,10 @@ import { selectForYou } from '../../core/machine/cache-db/for-you';
 import type { Sqlite } from '../../core/machine/database/sqlite';
 import { getOldestMentionTime, isDone, type MentionId } from '../../core/model/entry/done-mentions';
 import { entryKey, getPersonName } from '../../core/model/entry/entry';
-import { findMentionLine } from '../../core/model/entry/mentions';
 import { describeNote, isNoteBy, type ReplyText } from '../../core/model/entry/notes';
 import { toSafeName, toSingleLine } from '../../core/model/entry/untrusted-text';
 import { toPlainText } from '../../core/model/fields/plain';
-import type { Mention, Recipient } from '../../core/model/lifecycle/audience';
+import { type Mention, quoteMention, type Recipient } from '../../core/model/lifecycle/audience';
 import type { ForYouList, ForYouRow } from '../../core/model/protocol/web-api';
 import type { ReceivedView } from '../../core/reading/view/entry-view';
 import { toEntryLink } from './index-queries';
@@ -26,9 +25,10 @@ interface Item extends MentionId, ReplyText {
   readonly summary: string;
 }
 
-function toMentionItem(entry: ReceivedView, { sequence, at, client, name, note }: Mention): Item {
+function toMentionItem(entry: ReceivedView, mention: Mention): Item {
+  const { sequence, at, client, note } = mention;
   const summary = `${toSafeName(getPersonName(client)) || 'Someone'} mentioned you`;
-  const { text, format } = note ?? { text: findMentionLine(entry.content, [name]) ?? '', format: 'markdown' };
+  const { text, format } = note ?? { text: quoteMention(mention, entry) ?? '', format: 'markdown' };
   return { entry, sequence, at, isMention: true, summary, text, format };
 }
 

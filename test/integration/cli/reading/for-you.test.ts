@@ -7,6 +7,7 @@ import { DAY_MS } from '../../../../core/base/units';
 import { projectPaths } from '../../../../core/client/project/project-directory';
 import { requireConnection, writeConnection } from '../../../../core/client/state/connection-file';
 import { withSession } from '../../../../core/client/transport/hub-session';
+import { FOR_YOU_PATH, type ForYouList } from '../../../../core/model/protocol/web-api';
 import { filesWith } from '../../../support/files-with';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { ENGINES, MirrorNodes } from '../../../support/mirror-nodes';
@@ -25,6 +26,7 @@ import {
   startProject,
 } from '../../../support/team';
 import { hasTerminal } from '../../../support/terminal';
+import { visitPage } from '../../../support/web-ui-client';
 
 interface Feed {
   readonly mentions: readonly {
@@ -128,6 +130,11 @@ describe('For you', function () {
     replaceText(joe, '.context/DECISIONS.md', 'On Mondays.', '@kim, is daily fine?');
     assert.match(succeeded(await joe.run('share', '--changed')).stderr, /Mentions kim/);
     assert.deepEqual(await listOpen(kim), ['@kim, is daily fine?']);
+    const { token, trust } = await requireConnection(projectPaths(kim.cwd), kim.env);
+    const page = await visitPage(hub.address, token, trust);
+    const loadRows = async () => ((await page.get(FOR_YOU_PATH)).body as ForYouList).rows;
+    await until('the hub has indexed it', async () => (await loadRows()).length > 0);
+    assert.equal((await loadRows())[0]?.quote, '@kim, is daily fine?');
 
     await kim.print('feed', '--done', 'mail/weekly');
     mergeBranch(joe);
