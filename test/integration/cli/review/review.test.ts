@@ -252,7 +252,9 @@ story('ctx review (needs Git)', () => {
     ] as const) {
       const { code, stderr } = await web.ctx(args, input);
       assert.equal(code, 64, stderr);
-      assert.match(stderr, /This (?:entry|decision) belongs to shop.*ctx flag/);
+      assert.match(stderr, /This (?:entry|decision) belongs to shop.*To tell its owner: ctx /);
+      if (args[1] === 'confirm') assert.match(stderr, /ctx reply/);
+      if (args[1] === 'retire') assert.match(stderr, /ctx flag/);
     }
     assert.match((await web.ctx(['review', 'confirm', 'none'])).stderr, /No entry has the ID "none"/);
   });
