@@ -274,7 +274,6 @@ async function captureInbox(window: Camera, hub: HubProcess): Promise<void> {
   const question = '@ada, can the shop stop sending floats by March?';
   await shareSamples(hub, [['billing', 'decision', 0, 'Reject amounts with decimals', question]]);
   await window.row('mentions you').waitFor();
-  await window.page.locator('.notification-toast', { hasText: 'mentioned you' }).waitFor({ state: 'attached' });
   await window.palette('Clear All Notifications', 'Notifications');
   await window.palette("Show What's New");
   await window.capture({ name: 'news', frame: 'window', themes: ['light'], isReady: previewShows(window, 'floats') });
