@@ -2,7 +2,6 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import v8 from 'node:v8';
 import { Tokenizer } from '@huggingface/tokenizers';
 import { env, InferenceSession, Tensor } from 'onnxruntime-web/wasm';
 import type { ModelFiles } from './model-files';
@@ -25,8 +24,6 @@ function poolTokens(tokenVectors: Float32Array): Float32Array {
 }
 
 export async function createEmbedder(files: ModelFiles): Promise<Embed> {
-  // With V8's baseline compiler, the first dozens of queries take ten times as long, and the process needs 90 MB more.
-  v8.setFlagsFromString('--no-liftoff');
   env.wasm.numThreads = 1;
   env.wasm.wasmBinary = fs.readFileSync(path.join(__dirname, 'onnxruntime.wasm'));
   const session = await InferenceSession.create(files.weights);
