@@ -101,7 +101,8 @@ function summarize(): string {
   if (state.currentUser.value?.replies === 'no_user')
     return 'This session has no user. To sign in as yourself, run "ctx open" in a project.';
   if (state.forYou.value?.incomplete === true) return 'The hub is still indexing…';
-  if (state.forYou.value?.more === true) return 'These are the newest. Older ones appear as you deal with them.';
+  if (state.forYou.value?.more === true)
+    return 'Only the newest 50 entries with mentions, and as many with replies, are considered.';
   if (forYouCount.value > 0) return 'A mention stays here until you reply or choose Done.';
   return state.forYou.value === undefined ? '' : 'Nothing is waiting. Mentions and replies for you appear here.';
 }

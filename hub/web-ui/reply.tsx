@@ -4,7 +4,7 @@ import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { getErrorMessage } from '../../core/base/errors';
-import { type MentionNotice, summarizeMentions } from '../../core/model/entry/mention-notice';
+import { formatNames, type MentionNotice, summarizeMentions } from '../../core/model/entry/mention-notice';
 import { listMentions } from '../../core/model/entry/mentions';
 import { getNoteNoun, isNoteBy } from '../../core/model/entry/notes';
 import type { EntryDetail, ReplyAccess } from '../../core/model/protocol/web-api';
@@ -22,12 +22,13 @@ const NO_BOX_REASONS: Readonly<Record<Exclude<ReplyAccess, 'allowed'>, JSX.Eleme
   ),
 };
 
-/** A user with read limits isn't told who the hub's users are, and gets no notice. */
 async function describeMentions({ origin, type }: EntryDetail, text: string): Promise<MentionNotice> {
   const mentions = listMentions(text);
   if (mentions.length === 0) return {};
-  const users = await state.sendUserRequest('user_names', { entry: { origin, type } }).catch(() => undefined);
-  return users === undefined ? {} : summarizeMentions([{ mentions, users }]);
+  return state.sendUserRequest('user_names', { entry: { origin, type } }).then(
+    (users) => summarizeMentions([{ mentions, users }]),
+    (error: unknown) => ({ warning: `Couldn’t check ${formatNames(mentions, '@')}. ${getErrorMessage(error)}` }),
+  );
 }
 
 /** A flag or an erasure reloads the page, which must not take the keyboard away from a user who is typing. */
@@ -39,7 +40,7 @@ function ReplyForm({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   // The entry may get a new version while the box is open.
   const latest = useRef(entry);
   latest.current = entry;
-  const draftKey = `${state.DRAFT_KEY_PREFIX}${entry.origin}/${entry.first_id ?? entry.id}`;
+  const draftKey = `ctx-reply ${state.currentUser.value?.name} ${entry.origin}/${entry.first_id ?? entry.id}`;
 
   useLayoutEffect(() => {
     async function send(text: string): Promise<void> {

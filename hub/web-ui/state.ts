@@ -294,9 +294,6 @@ const LAST_SEEN_KEY = 'ctx-seen';
 const lastSeenSequence = Number(localStorage.getItem(LAST_SEEN_KEY) ?? Infinity);
 export const isNew = (row: page.EntryRow): boolean => (row.news_sequence ?? 0) > lastSeenSequence;
 
-/** Starts the storage keys of the replies that weren't sent yet. */
-export const DRAFT_KEY_PREFIX = 'ctx-reply ';
-
 /** Storage key for the tab session, which the hub gives to a browser that can't keep the cookie. */
 const TAB_SESSION_KEY = 'ctx-session';
 
