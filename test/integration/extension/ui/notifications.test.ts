@@ -129,7 +129,7 @@ story('notifications', function () {
     await billing.page.locator('.view-line', { hasText: 'beforeafter' }).waitFor();
     await billing.screenshot('99-notification');
 
-    await billing.page.keyboard.press('Control+Shift+A');
+    await billing.palette('Accept Notification Primary Action', 'Notifications');
     await writeReply(billing, 'Yes, since Monday.');
     for (const window of [billing, kiosk]) await showsCount(window, 0);
     assert.match(await output(ada, 'feed'), /bob replied: Yes, since Monday/);
@@ -145,7 +145,7 @@ story('notifications', function () {
 
     await setFocus(kiosk, true);
     await kiosk.toasts('2 mentions and 1 reply for you, from ada.').waitFor();
-    await kiosk.page.keyboard.press('Control+Shift+A');
+    await kiosk.palette('Accept Notification Primary Action', 'Notifications');
     await kiosk.webview.locator('.for-you .item', { hasText: 'it is daily now' }).waitFor();
     await kiosk.screenshot('99-mention-cards');
     await setFocus(billing, true);
