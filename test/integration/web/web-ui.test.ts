@@ -609,7 +609,10 @@ describe('the web UI', () => {
     await article.getByText(text).waitFor({ state: 'detached' });
     const notes = article.getByRole('region', { name: 'Flags and answers' }).getByRole('listitem');
     // One's own clearing replaces one's flag.
-    assert.match(await notes.innerText(), /^ada answered · .* · note \d+\s+Erase…\s+note \d+\s+Only the <i>old<\/i> ones$/);
+    assert.match(
+      await notes.innerText(),
+      /^ada answered · .* · note \d+\s+Erase…\s+note \d+\s+Only the <i>old<\/i> ones$/,
+    );
   });
 
   it('lists replies as they arrive, and loads the earlier ones', async () => {
