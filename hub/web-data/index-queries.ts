@@ -229,7 +229,8 @@ export function selectRecentEntries(
 }
 
 /**
- * Selects the newest version that is visible to the reader.
+ * Selects the newest version that is visible to the reader. It may not descend from the given one, because its author may
+ * have edited an earlier version, such as a draft that a mirror has since published.
  * @returns `undefined` if there is no newer visible version
  */
 export function selectNewestVersion(
@@ -239,11 +240,15 @@ export function selectNewestVersion(
 ): StoredEntry | undefined {
   const [newestRow] = sql.all(
     `${READER_CTE}, version (id, sequence) as (values (?, ?) union
+       select id, sequence from entries
+       where +origin = ? and id = (select newest from entries where sequence = ?) and ${READABLE_CONDITION} union
        select entries.id, entries.sequence from version join entries on origin = ? and supersedes = version.id
        where entries.sequence > version.sequence and ${READABLE_CONDITION})
      select line from version join entries using (sequence) where sequence > ? order by sequence desc limit 1`,
     ...toLimitParams(reader),
     id,
+    sequence,
+    origin,
     sequence,
     origin,
     sequence,

@@ -36,6 +36,7 @@ let interrupted: { readonly href: string; readonly cursor: number } | undefined;
 
 function ReplyForm({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   const container = useRef<HTMLDivElement>(null);
+  const status = useRef<HTMLParagraphElement>(null);
   const notice = useSignal<MentionNotice>({});
   // The entry may get a new version while the box is open.
   const latest = useRef(entry);
@@ -70,10 +71,16 @@ function ReplyForm({ entry }: { readonly entry: EntryDetail }): JSX.Element {
     };
   }, [draftKey, notice]);
 
+  // The user's own reply appears above the box, and would push the notice about its mentions off the screen.
+  const ownNote = entry.conversation.findLast((note) => isNoteBy(note, state.currentUser.value?.name ?? ''));
+  useLayoutEffect(() => {
+    if (container.current?.contains(document.activeElement)) status.current?.scrollIntoView({ block: 'nearest' });
+  }, [ownNote?.sequence, notice.value.summary, notice.value.warning]);
+
   return (
     <>
       <div ref={container} />
-      <p role="status" class="note-details">
+      <p ref={status} role="status" class="note-details">
         {[notice.value.summary, notice.value.warning].join(' ').trim()}
       </p>
     </>

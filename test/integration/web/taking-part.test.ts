@@ -2,12 +2,14 @@
 
 import assert from 'node:assert/strict';
 import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core';
+import { openSession } from '../../../core/client/transport/hub-session';
 import { requestLocalHub } from '../../../core/machine/local-hub/control-client';
 import { listAccessibilityViolations } from '../../support/accessibility';
 import { CHROME, launchChrome } from '../../support/chrome';
-import { type HubProcess, startHub } from '../../support/hub-process';
+import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
 import { operate } from '../../support/people';
 import { removeTempDirs, until } from '../../support/processes';
+import { shared } from '../../support/shared-entry';
 import { type Folder, joinTeam, startBranch, startProject } from '../../support/team';
 
 const SIZES = {
@@ -164,6 +166,19 @@ describe('taking part with only a browser', function () {
     await page.locator('.row', { hasText: /Use cron for exports.*replaced.*Replaced by.*Use a queue/s }).waitFor();
   });
 
+  it('an open page follows an edit whose author had not seen the version that it shows', async () => {
+    const page = await signIn(await invite('kai'));
+    const session = await openSession({ address: hub.address, token: (await registerClient(hub, 'depot')).token });
+    await session.publish([shared('first', { content: 'Ship by rail\n\nOn Mondays.' })]);
+    await session.publish([shared('second', { content: 'Ship by rail\n\nOn Tuesdays.', supersedes: 'first' })]);
+    await page.getByRole('link', { name: /Ship by rail.*On Tuesdays/ }).click();
+    await getText(page, 'On Tuesdays').waitFor();
+
+    await session.publish([shared('third', { content: 'Ship by rail\n\nOn Fridays.', supersedes: 'first' })]);
+    await session.close();
+    await page.locator('article').getByText('On Fridays').filter({ visible: true }).waitFor({ timeout: 15_000 });
+  });
+
   it('a page that changed while the user was searching is current when they go back', async () => {
     const number = await share('Keep the mainframe', 'It is paid for.');
     const page = await signIn(await invite('bo'));
@@ -175,6 +190,31 @@ describe('taking part with only a browser', function () {
     await getText(page, 'It flies').waitFor();
     await page.goBack();
     await getText(page, /retired/i).waitFor();
+  });
+
+  it('keeps the box and its warning on screen after a long reply is sent', async () => {
+    const number = await share('Number the invoices', 'Auditors ask.');
+    const page = await signIn(await invite('ola'));
+    await page.goto(`${origin}/e/${number}`);
+    await getBox(page).fill(`@nobody, in this order:\n${'- a step\n'.repeat(60)}`);
+    await getBox(page).press('Control+Enter');
+    await getText(page, 'ola replied').waitFor();
+    await until('the warning is on screen', async () => {
+      const box = await getText(page, 'matches no user').boundingBox();
+      return box !== null && box.y > 0 && Math.floor(box.y + box.height) <= SIZES.desktop.viewport.height;
+    });
+  });
+
+  it('on a phone, the unread dot stands before the title', async () => {
+    const page = await signIn(await invite('uma'), await openTab(SIZES.phone));
+    await share('Close Berlin', '@uma, when?');
+    const dot = page.getByRole('img', { name: 'unread' });
+    const overlap = await dot.evaluate((element) => {
+      const title = document.createRange();
+      title.selectNode(element.nextSibling ?? element);
+      return element.getBoundingClientRect().right - title.getBoundingClientRect().left;
+    });
+    assert.ok(overlap < 0, `The dot covers ${overlap} pixels of the title`);
   });
 
   it('on a phone, one tap signs nobody out', async () => {
