@@ -99,9 +99,10 @@ export function EraseButton({ note }: { readonly note: EntryDetail['notes'][numb
   if (user?.replies !== 'allowed' || !isNoteBy(note, user.name) || note.text === '') return <></>;
 
   const noun = getNoteNoun(note);
-  const erase = async (): Promise<string> => {
+  const erase = async (): Promise<string | undefined> => {
     const { warning } = await state.sendUserRequest('note_erase', { sequence: note.sequence });
-    return warning ?? 'It is erased.';
+    if (warning === undefined) state.dialog.value = undefined;
+    return warning;
   };
   const ask = (): void => {
     state.dialog.value = (

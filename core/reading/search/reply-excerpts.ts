@@ -1,6 +1,5 @@
 /** Quotes replies below a result. Each is one escaped line that starts with its writer, so none can imitate another. */
 
-import { pluralize } from '../../base/units';
 import { describeNote, getNoteDay, type Note } from '../../model/entry/notes';
 import { toSingleLine } from '../../model/entry/untrusted-text';
 import type { Hit, Match } from './rank';
@@ -30,7 +29,9 @@ export function quoteReply({ text }: Note, match: Match): string {
   return `…${toSingleLine(lead + text.slice(offset), MAX_QUOTE_LENGTH)}`;
 }
 
-const formatReply = (reply: Note, quote: string): string => `${describeNote(reply)} on ${getNoteDay(reply)}: ${quote}`;
+/** The writer comes first, because a list may shorten what comes before a match. */
+const formatReply = (reply: Note, quote: string, remark = ''): string =>
+  `${describeNote(reply)} on ${getNoteDay(reply)}${remark}: ${quote}`;
 
 /** Lists the reply that matches, and then the newest one if it came after the entry's text. */
 export function listReplyLines({ match, newerReplies }: Hit<unknown>): string[] {
@@ -39,7 +40,7 @@ export function listReplyLines({ match, newerReplies }: Hit<unknown>): string[] 
   if (newerReplies === undefined) return matchLines;
 
   const { count, newest } = newerReplies;
-  const prefix = `${pluralize(count, 'newer reply', 'newer replies')}. ${count === 1 ? '' : 'Last, '}`;
-  if (newest.sequence === reply?.sequence) return matchLines.map((line) => prefix + line);
-  return [...matchLines, prefix + formatReply(newest, toSingleLine(newest.text, MAX_QUOTE_LENGTH))];
+  const remark = count === 1 ? ', after this was written' : `, the last of ${count} newer replies`;
+  if (newest.sequence === reply?.sequence) return [formatReply(reply, quoteReply(reply, match), remark)];
+  return [...matchLines, formatReply(newest, toSingleLine(newest.text, MAX_QUOTE_LENGTH), remark)];
 }

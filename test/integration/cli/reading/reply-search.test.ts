@@ -84,7 +84,7 @@ story('replies in search', function () {
     assertEverywhere('bulkhead', (text) => /Route through one gateway[^]*Paginate with cursors/.test(text)));
 
   it("quotes the newest reply until the entry's text changes, and not only its status", async () => {
-    const hasHint = (text: string): boolean => /2 newer replies.*bob.*January 31/.test(text);
+    const hasHint = (text: string): boolean => /bob replied.*2 newer replies.*January 31/.test(text);
     await assertEverywhere('offset parameter', hasHint);
     await assertEverywhere('#1', hasHint);
     await ada.print('accept', 'cursors');

@@ -133,5 +133,46 @@ story('notifications', function () {
     await writeReply(billing, 'Yes, since Monday.');
     for (const window of [billing, kiosk]) await showsCount(window, 0);
     assert.match(await output(ada, 'feed'), /bob replied: Yes, since Monday/);
+    await billing.page.locator('.tab', { hasText: 'main.txt' }).click();
+  });
+
+  it('is one for everything that arrived while no window had the focus', async () => {
+    // What arrives on the page that is open isn't announced.
+    await kiosk.palette('Close All Editors', 'View');
+    await setFocus(billing, false);
+    await output(ada, 'reply', 'keys', 'Thanks.');
+    await ask('mail', 'Mail bounces', '@bob, is that known?');
+    await output(ada, 'flag', 'logs', 'outdated', '@bob, it is daily now.');
+    for (const window of [billing, kiosk]) await showsCount(window, 3);
+
+    await setFocus(kiosk, true);
+    await kiosk.toasts('2 mentions and 1 reply for you, from ada.').waitFor();
+    await kiosk.palette('Accept Notification Primary Action', 'Notifications');
+    await kiosk.webview.locator('.for-you .item', { hasText: 'it is daily now' }).waitFor();
+    await kiosk.screenshot('99-mention-cards');
+    await setFocus(billing, true);
+    for (const window of [billing, kiosk]) assert.deepEqual(await takeNotifications(window), []);
+  });
+
+  it("shows the user's own reply on an entry that the subscription leaves out", async () => {
+    await kiosk.webview.locator('.for-you .item', { hasText: 'is that known' }).locator('.open').focus();
+    await kiosk.page.keyboard.press('r');
+    await writeReply(kiosk, 'It is the kiosk.');
+    await kiosk.webview.locator('.remark', { hasText: 'It is the kiosk.' }).waitFor();
+    await showsCount(billing, 2);
+  });
+
+  it('stops when the setting is off', async () => {
+    await setFocus(kiosk, false);
+    await billing.palette('Open User Settings', 'Preferences');
+    await billing.page.locator('.settings-editor .suggest-input-container .monaco-editor.focused').waitFor();
+    await billing.page.keyboard.insertText('@id:ctxHub.feed.notify');
+    const setting = billing.page.locator('.setting-item-contents[data-key="ctxHub.feed.notify"]');
+    await setting.getByRole('checkbox').click();
+    await setting.and(billing.page.locator('.is-configured')).waitFor();
+
+    await ask('quiet', 'Builds are cached', '@bob, did you know?');
+    await showsCount(billing, 3);
+    assert.deepEqual(await takeNotifications(billing), []);
   });
 });
