@@ -170,6 +170,7 @@ story('notifications', function () {
     const setting = billing.page.locator('.setting-item-contents[data-key="ctxHub.feed.notify"]');
     await setting.getByRole('checkbox').click();
     await setting.and(billing.page.locator('.is-configured')).waitFor();
+    await billing.page.keyboard.press('Escape');
 
     await ask('quiet', 'Builds are cached', '@bob, did you know?');
     await showsCount(billing, 3);
