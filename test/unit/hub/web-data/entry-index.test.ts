@@ -150,7 +150,7 @@ describe('web UI entry index', () => {
     assert.deepEqual((await index.overview(Date.parse(AT), reader)).decided, []);
   });
 
-  it('lists proposals and drafts as open, however many newer ones archived projects have', async () => {
+  it('lists proposals but no drafts as open, however many newer ones archived projects have', async () => {
     const archivedProjects = Array.from({ length: 250 }, (_, index) => `old-${index}`);
     const content = 'A\n\n**Status**: Proposed';
     const index = await indexOf(
@@ -162,7 +162,7 @@ describe('web UI entry index', () => {
       ...archivedProjects.map((origin, offset) => line(offset + 6, { origin, content })),
     );
     const { proposals, more_proposals: hasMore } = await index.overview(Date.parse(AT), { archivedProjects });
-    assert.deepEqual([proposals.map(({ sequence }) => sequence), hasMore], [[2, 1], false]);
+    assert.deepEqual([proposals.map(({ sequence }) => sequence), hasMore], [[1], false]);
     assert.equal((await index.overview(Date.parse(AT), {})).more_proposals, true);
   });
 
