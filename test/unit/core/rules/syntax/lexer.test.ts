@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import * as fc from 'fast-check';
+import fc from 'fast-check';
 import { LANGUAGES } from '../../../../../core/rules/syntax/languages';
 import { findCommentsAndStrings, getLanguageName } from '../../../../../core/rules/syntax/lexer';
 
@@ -149,9 +149,9 @@ describe('the lexer', () => {
     assertKinds('a.sh', 'cat <<EOF\nCODE');
   });
 
-  it('returns ordered spans within the text for any input', async () => {
+  it('returns ordered spans within the text for any input', () => {
     const texts = fc.array(fc.constantFrom(...DELIMITERS), { maxLength: 60, size: 'max' });
-    await fc.assert(
+    fc.assert(
       fc.property(texts, (pieces) => {
         const text = pieces.join('');
         for (const { files } of LANGUAGES) {
