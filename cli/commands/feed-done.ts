@@ -1,4 +1,4 @@
-/** `ctx feed --done`: takes the user's mentions on some entries off "For you". */
+/** `ctx feed --done <id>`: takes the user's mentions on some entries off "For you". */
 
 import type { ProgramIo } from '../../core/base/program-io';
 import { loadForYou, markForYouRead, markMentionsDone } from '../../core/client/catalog/user-feed';

@@ -1,6 +1,6 @@
 /**
  * Fetches the entries that are for the user, but that the project's subscription leaves out. They have a database of
- * their own, so searches, exports, hooks and `ctx listen` never see them.
+ * their own, so searches, exports, hooks and `ctx connection listen` never see them.
  */
 
 import type { Env } from '../../machine/files/platform';
