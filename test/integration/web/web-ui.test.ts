@@ -631,7 +631,7 @@ describe('the web UI', () => {
     await page.locator('.row', { hasText: '22 replies' }).waitFor();
     assert.match(
       (await notes.allInnerTexts()).join(),
-      /^ada marked this outdated[^]*weekly now,ada replied · [^·]*\d:\d\d[^·]*· note \d+\s+Crew <b>3</,
+      /^ada marked this outdated[^]*weekly now,ada replied · [^·]*\d:\d\d[^·]*· note \d+\s+Erase…\s+note \d+\s+Crew <b>3</,
     );
 
     await article.getByRole('button', { name: 'Show 2 earlier notes' }).click();

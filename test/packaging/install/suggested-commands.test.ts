@@ -28,7 +28,7 @@ const ELSEWHERE: readonly (readonly [why: string, commands: RegExp])[] = [
   ['starts, stops or replaces a hub', /^hub (?:start|stop|recover|restore|repair|move|import|stepdown|token)/],
   [
     'names an entry, person, file or node of an example',
-    /\d{2}|[A-Z]{2}|ada|lena|mallory|helper|reviewer|shop|billing|jobs\.md|\.csv|\.ts|\/mnt/,
+    /\d{2}|^reply 1|[A-Z]{2}|ada|lena|mallory|helper|reviewer|shop|billing|jobs\.md|\.csv|\.ts|\/mnt/,
   ],
   ['is for a new project', /^init --one-file-per-type$/],
   ['is run by Git', /^merge-file$/],

@@ -24,8 +24,9 @@ const PROJECTS = 30;
 const ENTRIES_OF_EACH = 334;
 const TRIES = 5;
 const PAGE_SIZE = 50;
-const GROUPS_PER_PAGE = 5;
-const ROWS_PER_GROUP = 5;
+const ROWS_PER_BURST = 5;
+/** A burst also takes the row that folds it. */
+const BURSTS_PER_PAGE = Math.ceil(PAGE_SIZE / (ROWS_PER_BURST + 1));
 const SEARCH_GOAL_MS = 100;
 
 const bodyOf = (project: number, at: number): string =>
@@ -82,8 +83,8 @@ describe('10,000 entries of 30 projects', () => {
     const { feed, projectsTree } = await extensionApi();
     assert.equal(
       feed.getPage(dir).items.length,
-      GROUPS_PER_PAGE * ROWS_PER_GROUP + PAGE_SIZE,
-      'the groups and the folded tasks',
+      BURSTS_PER_PAGE * ROWS_PER_BURST + PAGE_SIZE,
+      'the bursts and the folded tasks',
     );
     const projects = (await projectsTree.getChildren()).filter((node) => node.kind === 'project');
     const services = projects.filter(({ origin }) => origin.startsWith('service-'));

@@ -115,7 +115,7 @@ story('two windows', function () {
     assert.match(textOf('alpha', 'DECISIONS.md'), /^\*\*Rationale\*\*: One that we know/m);
     // One user has both windows, so the entry isn't unread.
     const label = await beta.row('Prefer boring technology').getAttribute('aria-label');
-    assert.match(label ?? '', /^decision from alpha, now: Prefer boring technology/);
+    assert.match(label ?? '', /^decision from alpha, now, [^:]+: Prefer boring technology/);
   });
 
   it("opens an entry's page on click", async () => {

@@ -23,8 +23,8 @@ story("a reader's window", function () {
   const share = (title: string, ...args: string[]): Promise<string> =>
     output(team.ada, 'add', 'decision', title, '-m', 'We measured it.', '--share', ...args);
 
-  /** Waits until the badge, the view's title and the status bar all show the number. */
-  async function showsUnread(count: number): Promise<void> {
+  /** Waits until the badge, the view's title and the status bar all show the number. The badge adds "For you". */
+  async function showsUnread(count: number, forYouCount = 0): Promise<void> {
     const places = [
       bob.page.locator('.activitybar .action-item', { has: bob.page.locator('a[aria-label^="ctx Hub"]') }),
       bob.viewHeader('Feed'),
@@ -34,7 +34,11 @@ story("a reader's window", function () {
       (await Promise.all(places.map((place) => place.innerText())))
         .map((text) => /^\s*(\d+)\s*$|(\d+) unread/i.exec(text)?.findLast(Boolean) ?? 0)
         .join();
-    await until(`all show ${count}`, async () => (await readNumbers()) === [count, count, count].join(), 60_000);
+    await until(
+      `all show ${count}`,
+      async () => (await readNumbers()) === [count + forYouCount, count, count].join(),
+      60_000,
+    );
   }
 
   function pull(): void {
@@ -89,10 +93,10 @@ story("a reader's window", function () {
     await showsUnread(1);
     await share('Airships carry the mail', '--replaces', '2', '--status', 'Proposed');
     await bob.row('For you').waitFor();
-    await showsUnread(2);
+    await showsUnread(1, 1);
     await bob.clickRow('Airships');
     await bob.webview.getByRole('link', { name: 'Zeppelins carry the mail' }).click();
-    await showsUnread(0);
+    await showsUnread(0, 1);
     await bob.webview.locator('h1', { hasText: 'Zeppelins' }).click();
     await bob.page.keyboard.press('Control+Alt+-');
     await bob.webview.locator('h1', { hasText: 'Airships' }).waitFor();
