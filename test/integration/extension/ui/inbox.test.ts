@@ -247,6 +247,9 @@ story('the inbox', function () {
     await ada.choose('Wrong');
     await ada.answer([["What's wrong?", 'Nobody is on call.']]);
     await ada.status(/Flagged as wrong/);
+    // The flag answers the mention, so the entry leaves "For you".
+    await showsForYou(ada, 0);
+    await ada.webview.getByRole('button', { name: 'Show 1 New' }).click();
     await card(ada, 'Nobody is on call.').waitFor();
     await ada.row('Connect This Project').waitFor({ state: 'detached' });
   });
