@@ -1,8 +1,9 @@
 /** Words the notification of new mentions and replies. Does not import `vscode`. */
 
-import { abbreviateList, pluralize } from '../../core/base/units';
+import { pluralize } from '../../core/base/units';
 import type { MentionId } from '../../core/model/entry/done-mentions';
 import { getPersonName } from '../../core/model/entry/entry';
+import { formatNames } from '../../core/model/entry/mention-notice';
 import { describeReplyCount } from '../../core/model/entry/notes';
 import { isMentionRead } from '../../core/model/entry/read-mark';
 import { toPlainTitle, toSafeName, toSingleLine } from '../../core/model/entry/untrusted-text';
@@ -59,6 +60,6 @@ export function summarizeMessages(messages: readonly UnreadMessage[]): string {
   const counts: string[] = [];
   if (mentionCount > 0) counts.push(pluralize(mentionCount, 'mention'));
   if (mentionCount < messages.length) counts.push(describeReplyCount(messages.length - mentionCount));
-  const writers = abbreviateList([...new Set(messages.map(getWriter))], MAX_LISTED_WRITERS, '');
-  return `${counts.join(' and ')} for you, from ${new Intl.ListFormat('en-GB').format(writers)}.`;
+  const writers = formatNames(new Set(messages.map(getWriter)), '', MAX_LISTED_WRITERS);
+  return `${counts.join(' and ')} for you, from ${writers}.`;
 }

@@ -19,11 +19,11 @@ export interface CheckedMentions {
 
 const MAX_LISTED_NAMES = 10;
 
-export const formatNames = (names: Iterable<string>, prefix = ''): string =>
+export const formatNames = (names: Iterable<string>, prefix = '', limit = MAX_LISTED_NAMES): string =>
   new Intl.ListFormat('en-GB').format(
     abbreviateList(
       [...names].map((name) => prefix + name),
-      MAX_LISTED_NAMES,
+      limit,
       '',
     ),
   );
