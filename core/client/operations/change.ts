@@ -332,7 +332,7 @@ export function listSharedTexts({ steps }: Pick<ChangeResult, 'steps'>): Mention
   const texts: MentioningText[] = [];
   for (const { version, outcome, contents } of steps) {
     if (version === undefined || outcome?.kind !== 'shared' || outcome.duplicate) continue;
-    // An import is no news to its readers, so it asks nothing of them.
+    // Imported entries are old, so their mentions notify nobody.
     if (hasBacklogMark(version) || looksImported(version, Date.now())) continue;
     if (contents === undefined && getDeclaredStage(version) !== 'obsolete')
       texts.push({ content: version.content, type: version.type });

@@ -39,7 +39,7 @@ const LATIN = String.raw`a-z0-9\u00DF-\u024F`;
 /**
  * Matches a whole name in folded text. An email address has a word before it, a URL has a slash or an equals sign, and
  * a package name or a team continues after a slash. Two mentions may be joined, as in `@ada/@bob`. A name in another
- * script is no user's, but its writer needs a warning. Unicode classes are slow to compile, so that waits for a text.
+ * script matches no user, but its writer needs a warning. Unicode classes are slow to compile, so this is lazy.
  */
 const getMentionPattern = lazy(() => {
   const latinName = String.raw`[${LATIN}](?:[${LATIN}._-]{0,98}[${LATIN}])?(?![._-]{0,9}[${LATIN}])`;

@@ -93,7 +93,7 @@ export class MentionList {
   private insert(name: string): void {
     const { start, end, text } = replaceMention(this.text, name);
     this.input.setSelectionRange(start, end);
-    // oxlint-disable-next-line typescript/no-deprecated -- Undo can take back no other change to the text.
+    // oxlint-disable-next-line typescript/no-deprecated -- This is the only way to insert text that Undo can reverse.
     document.execCommand('insertText', false, text);
     this.show([]);
   }
