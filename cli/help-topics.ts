@@ -33,7 +33,7 @@ const ENVIRONMENT = `Environment variables
   CTX_CODE_CACHE       Directory for the compiled code cache. An empty value
                        disables the cache (default: ~/.ctx/compiled)
   CTX_HUB_ENGINE_URL   PostgreSQL connection URL, instead of --engine-url-file
-  CTX_WAIT_SECONDS     How long reads wait for the hub, up to 60 (default: 1)
+  CTX_WAIT_SECONDS     Wait at least this long for the hub, from 1 to 60
   CTX_GIT              Absolute path of Git (default: git on the PATH)
   CTX_PAGER, PAGER     The pager for a long entry (default: less)
   VISUAL, EDITOR       The editor for "ctx edit" and the option --edit

@@ -22,6 +22,7 @@ import {
 import { isStopMessage } from '../../core/integrations/agent/stop-message';
 import { type Env, userHome } from '../../core/machine/files/platform';
 import { findGitCommonDir, findRepositoryRoot } from '../../core/machine/git/repository';
+import { omitWaitSetting } from '../../core/machine/wait-setting';
 import { findCommittedProject } from '../common/committed-project';
 import { sanitizeLine } from '../common/output';
 import { claimHookEvent } from './duplicate-hooks';
@@ -149,7 +150,8 @@ export async function runHook(options: HookOptions, io: ProgramIo): Promise<void
   let text = '';
   try {
     input = await readHookInput(options, io);
-    text = await getHookText(options, input, io, warn);
+    // An agent is blocked while a hook runs, so hooks never wait longer for a slow hub.
+    text = await getHookText(options, input, { ...io, env: omitWaitSetting(io.env) }, warn);
   } catch (error) {
     warn(error);
   }

@@ -38,7 +38,7 @@ import { formatOpenFlags } from '../common/flag-report';
 import { formatHideNotices, takeHideNotices } from '../common/hide-report';
 import { openCatalog } from '../common/open-catalog';
 import { addCommand, createNoticePrinter, formatJsonOutput, type JsonFlag } from '../common/output';
-import { syncBeforeRead } from '../common/sync-before-read';
+import { syncOrWarn } from '../common/sync-before-read';
 import { formatRow, getTerminalStyle, TERMINAL_ROWS } from '../common/terminal-style';
 import type { CommandContext } from './command-context';
 import {
@@ -61,6 +61,7 @@ const PIPED_ROWS = 200;
 const LATEST_ROWS = 5;
 /** How long to wait for the sync. It is longer than for a search, because a partial feed would look complete. */
 const SYNC_TIMEOUT_MS = 3_000;
+const NOT_CHECKED = "Couldn't check for new entries";
 
 const toImportJson = ({ origin, client, received_at, count }: UserFeed['imports'][number]): object => ({
   origin,
@@ -112,13 +113,16 @@ const hasNews = ({ entries, answers, replied, mentioned, readMark }: UserFeed): 
 const isEmpty = (page: UserFeed): boolean =>
   !hasNews(page) && page.backlogEntries.length + listSummarizedImports(page).length === 0;
 
-function formatHeading(page: UserFeed, { since, project, kind }: EntryQuery, now: Date): string {
+/** @param isCurrent whether the sync succeeded */
+function formatHeading(page: UserFeed, { since, project, kind }: EntryQuery, isCurrent: boolean, now: Date): string {
   const { lookedAt } = page;
-  if (since !== undefined) return `${isEmpty(page) ? 'Nothing new since' : 'Since'} ${formatLocalDay(since)}`;
+  const hasNothingNew = since === undefined ? !hasNews(page) : isEmpty(page);
+  if (hasNothingNew && !isCurrent) return NOT_CHECKED;
+  if (since !== undefined) return `${hasNothingNew ? 'Nothing new since' : 'Since'} ${formatLocalDay(since)}`;
   const isFiltered = project !== undefined || kind !== undefined;
   const lookedText =
     lookedAt === undefined || isFiltered ? undefined : `you last looked, ${formatTimeAgo(lookedAt, now)}`;
-  if (!hasNews(page)) return lookedText === undefined ? 'Nothing unread' : `Nothing new since ${lookedText}`;
+  if (hasNothingNew) return lookedText === undefined ? 'Nothing unread' : `Nothing new since ${lookedText}`;
   return lookedText === undefined ? 'Unread' : `Since ${lookedText}`;
 }
 
@@ -129,6 +133,7 @@ async function printFeed(
   latestItems: readonly ReceivedView[],
   hidden: readonly HideNotice[],
   filter: EntryQuery,
+  isCurrent: boolean,
   io: ProgramIo,
 ): Promise<void> {
   const { mentioned, backlogEntries, answers, flags, hasMore } = page;
@@ -148,7 +153,7 @@ async function printFeed(
   const flagLines = await formatOpenFlags(flags, catalog, style);
 
   const sections = [
-    `${formatHeading(page, filter, now)}${latestItems.length > 0 ? '. These are the latest entries:' : ''}\n`,
+    `${formatHeading(page, filter, isCurrent, now)}${latestItems.length > 0 ? '. These are the latest entries:' : ''}\n`,
     formatFeedRows(shownItems, names, page, now, style) + formatImports(imports),
     mentions.length === 0 ? '' : formatRow([['Entries that mention you', 'bold']], style) + mentionText,
     replied.length === 0 ? '' : formatRow([['Replies for you', 'bold']], style) + replyText,
@@ -201,7 +206,7 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
   // Loading creates the read mark if there is none, as after an upgrade. That must happen before the sync, so that
   // everything it brings is unread.
   await loadReadMark(readerPaths, env);
-  await syncBeforeRead(paths, io, { timeoutMs: SYNC_TIMEOUT_MS });
+  const { isCurrent } = await syncOrWarn(paths, io, { timeoutMs: SYNC_TIMEOUT_MS });
 
   const isText = options.json !== true && options.markdown !== true;
   const isForPerson = io.stdoutIsTty && isText;
@@ -246,7 +251,7 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
     const latestQuery = { ...filter, limit: filter.limit ?? LATEST_ROWS };
     const showsLatest = isEmpty(page) && filter.since === undefined && page.mentioned.length === 0;
     const latestItems = showsLatest ? await loadLatestEntries(catalog, latestQuery) : [];
-    await printFeed(catalog, page, latestItems, hidden, filter, io);
+    await printFeed(catalog, page, latestItems, hidden, filter, isCurrent, io);
     const showsNothing = [items, backlogEntries, latestItems, listSummarizedImports(page)].every(
       ({ length }) => length === 0,
     );
@@ -256,7 +261,7 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
     const { loadLinkedHub } = await import('../../core/client/catalog/entry-links');
     io.stdout(formatFeedDigest(page, filter.since, await loadLinkedHub(readerPaths, env)));
   } else {
-    io.stderr('Nothing new, so the digest is empty.\n');
+    io.stderr(`${isCurrent ? 'Nothing new' : NOT_CHECKED}, so the digest is empty.\n`);
   }
 
   if (isForPerson)

@@ -9,7 +9,6 @@ import { openProjectSession } from '../../core/client/transport/address-failover
 import { withSession } from '../../core/client/transport/hub-session';
 import type { Env } from '../../core/machine/files/platform';
 import { hasShallowHistory, listRepositoryIds } from '../../core/machine/git/file-history';
-import { getWaitMs } from '../../core/machine/wait-setting';
 import type { MirrorInfo } from '../../core/model/protocol/mirror';
 
 const TIMEOUT_MS = 1_000;
@@ -25,7 +24,7 @@ export async function fetchMirrors(
   signal?: AbortSignal,
 ): Promise<readonly MirrorInfo[]> {
   const connection = await requireConnection(paths, env);
-  const session = openProjectSession({ paths, env }, connection, getWaitMs(env, TIMEOUT_MS), signal);
+  const session = openProjectSession({ paths, env }, connection, TIMEOUT_MS, signal);
   return (await withSession(session, (hub) => hub.status())).mirrors ?? [];
 }
 

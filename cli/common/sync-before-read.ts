@@ -38,9 +38,17 @@ const BACKOFF_MS = 30_000;
 type Io = Pick<ProgramIo, 'env' | 'stderr' | 'askGit'>;
 
 interface SyncOptions {
+  /** Applies unless the wait setting is longer. */
   readonly timeoutMs?: number | undefined;
   /** Set if the command goes on to write to the hub. A hub that is too old is then an error, and not a warning. */
   readonly willWrite?: boolean | undefined;
+}
+
+interface SyncOutcome {
+  /** The project to read entries from. */
+  readonly paths: ProjectPaths;
+  /** Whether the cache has everything that the hub has. If not, a command must not claim that nothing is new. */
+  readonly isCurrent: boolean;
 }
 
 /** Describes how old the cached entries are. */
@@ -114,23 +122,19 @@ function warnIfWaitIsInvalid(io: Io): void {
 /**
  * Syncs, or warns about the cache's age if the hub is unreachable. The sync is skipped if another process keeps the
  * cache up to date, if a sync has just timed out, or if the last sync is still current.
- * @returns the project to read entries from
  */
-export async function syncBeforeRead(
-  localPaths: ProjectPaths,
-  io: Io,
-  { timeoutMs = getWaitMs(io.env, TIMEOUT_MS), willWrite }: SyncOptions = {},
-): Promise<ProjectPaths> {
+export async function syncOrWarn(localPaths: ProjectPaths, io: Io, options: SyncOptions = {}): Promise<SyncOutcome> {
+  const timeoutMs = getWaitMs(io.env, options.timeoutMs ?? TIMEOUT_MS);
   const paths = await resolveReaderProject(localPaths, io.env);
   // Connection errors are reported later, when the entries are read.
   const connection = await readConnection(paths, io.env).catch(() => undefined);
   if (connection === undefined && isConnectedElsewhere(paths, io.env)) await printMissingConnection(paths, io);
-  if (connection === undefined) return paths;
+  if (connection === undefined) return { paths, isCurrent: false };
   warnIfWaitIsInvalid(io);
 
-  const promote = async (): Promise<ProjectPaths> => {
+  const promote = async (): Promise<SyncOutcome> => {
     await promoteDrafts(paths, toCheckoutOptions(io, 'ctx'));
-    return paths;
+    return { paths, isCurrent: true };
   };
   if (await isSyncedByAnotherProcess(paths, io.env, connection)) return promote();
 
@@ -152,7 +156,7 @@ export async function syncBeforeRead(
     const syncResult = await (lastSync?.record(sync) ?? sync());
     const durationMs = performance.now() - startedAtMs;
     ({ failure } = syncResult);
-    if (willWrite === true && syncResult.error?.subcode === 'hub_too_old') throw syncResult.error;
+    if (options.willWrite === true && syncResult.error?.subcode === 'hub_too_old') throw syncResult.error;
     if (syncResult.snapshot?.isLeaderless === true) io.stderr(`ctx: warning: ${LEADERLESS_WARNING}\n`);
     if (failure === undefined) return promote();
 
@@ -165,7 +169,15 @@ export async function syncBeforeRead(
 
   const progress = await readSyncProgress(paths, io.env).catch(onHubError(() => undefined));
   io.stderr(`ctx: warning: ${escapeLine(`${describeCacheAge(progress?.at)} ${failure}`)}\n`);
-  return paths;
+  return { paths, isCurrent: false };
+}
+
+/**
+ * Like {@link syncOrWarn}, for a command whose output doesn't depend on the outcome.
+ * @returns the project to read entries from
+ */
+export async function syncBeforeRead(localPaths: ProjectPaths, io: Io, options?: SyncOptions): Promise<ProjectPaths> {
+  return (await syncOrWarn(localPaths, io, options)).paths;
 }
 
 /**

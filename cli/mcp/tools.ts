@@ -102,10 +102,12 @@ async function runRecentTool(
   { days, type, folder }: ToolArgs<typeof RECENT_INPUT>,
   knowledgeBase: KnowledgeBase,
 ): Promise<string> {
-  const { catalog, freshnessNotice } = await knowledgeBase.open(folder);
+  const { catalog, freshnessNotice, isOffline, connectionProblem } = await knowledgeBase.open(folder);
   const { entries, isPartial } = await catalog.list({ types: type && [type] }, 'in effect');
   const recentEntries = selectRecent(entries, Date.now() - days * DAY_MS);
   const footer = freshnessNotice + (isPartial ? ` ${OLDER_ENTRIES_NOTICE}` : '');
+  const hasSyncFailed = isOffline && connectionProblem === undefined;
+  if (recentEntries.length === 0 && hasSyncFailed) return `Couldn't check for new entries. ${footer}`;
   if (recentEntries.length === 0) return `Nothing new in ${days} days. ${footer}`;
   const addChangedSource = await catalog.checkSources(recentEntries.slice(0, MAX_CHECKED_SOURCES));
   return `${formatRecentEntries(recentEntries.map(addChangedSource))}\n\n${footer}`;

@@ -1,4 +1,4 @@
-/** The setting with which a user whose hub is far away lets reads wait longer for it. */
+/** The setting with which a user whose hub is far away lets commands wait longer for it. */
 
 import type { Env } from './files/platform';
 
@@ -11,8 +11,10 @@ export function readWaitSetting(env: Env): number | undefined {
   return seconds >= 1 && seconds <= MAX_SECONDS ? Math.round(seconds * 1_000) : undefined;
 }
 
-/** Returns how long a read waits for the hub. The setting only raises that time. */
+/** Returns how long to wait for the hub. The setting only raises that time. */
 export const getWaitMs = (env: Env, defaultMs: number): number => Math.max(defaultMs, readWaitSetting(env) ?? 0);
+
+export const omitWaitSetting = (env: Env): Env => ({ ...env, [WAIT_VARIABLE]: undefined });
 
 export function describeInvalidWait(env: Env): string | undefined {
   if (!env[WAIT_VARIABLE] || readWaitSetting(env) !== undefined) return undefined;

@@ -25,7 +25,6 @@ import { withSession } from '../../../core/client/transport/hub-session';
 import type { StaleSource } from '../../../core/integrations/import/stale-source';
 import { askAfresh } from '../../../core/machine/git/answers';
 import { findBranchProblem, formatBranchProblem } from '../../../core/machine/git/branch-problems';
-import { getWaitMs } from '../../../core/machine/wait-setting';
 import { getTitle } from '../../../core/model/entry/entry';
 import { describeMirrorState } from '../../../core/model/entry/mirror-notes';
 import { chooseWording } from '../../../core/model/entry/wording';
@@ -89,7 +88,7 @@ async function receiveUnlessCurrent(
   // The sync reports an unusable cache.
   const lastSync = await loadLastSync(folder, io.env, connection, createNoticePrinter(io)).catch(() => undefined);
   if (await lastSync?.isCurrentAt(hello)) return {};
-  const receive = () => trySync(folder.project.root, io, getWaitMs(io.env, SYNC_TIMEOUT_MS), true);
+  const receive = () => trySync(folder.project.root, io, SYNC_TIMEOUT_MS, true);
   return lastSync?.record(receive) ?? receive();
 }
 

@@ -3,6 +3,7 @@
 import { HubError } from '../../base/errors';
 import { formatSeconds } from '../../base/program-io';
 import { asHubError } from '../../machine/files/file-errors';
+import { getWaitMs } from '../../machine/wait-setting';
 import type { SyncSnapshot } from '../../model/sync/sync-state';
 import { isShortPause } from '../outbox/send-batches';
 import { isNodeFailure, MAX_CONNECTION_ATTEMPTS } from '../outbox/send-outbox';
@@ -86,7 +87,8 @@ export async function catchUp(projectDir: string, options: CatchUpOptions): Prom
 
 /**
  * Syncs with a deadline, for work that can go on with cached data.
- * @param timeoutMs how long to wait for each response from the hub. The whole sync may take up to four times as long.
+ * @param defaultTimeoutMs how long to wait for each response from the hub, unless the wait setting is longer. The whole
+ * sync may take up to four times as long.
  * @param isReceiveOnly whether to receive entries without sending pending ones
  * @returns the final sync state, or the reason for the failure
  * @throws the signal's reason, because a user who interrupts the sync doesn't want the rest of the command either
@@ -99,7 +101,7 @@ export async function attemptSync(
     askGit,
     signal,
   }: Pick<SyncOptions, 'env' | 'log' | 'askGit'> & { readonly signal?: AbortSignal | undefined },
-  timeoutMs = SYNC_TIMEOUT_MS,
+  defaultTimeoutMs = SYNC_TIMEOUT_MS,
   isReceiveOnly = false,
 ): Promise<{
   readonly snapshot?: SyncSnapshot;
@@ -109,6 +111,7 @@ export async function attemptSync(
 }> {
   signal?.throwIfAborted();
 
+  const timeoutMs = getWaitMs(env, defaultTimeoutMs);
   const timeoutController = new AbortController();
   const silence = `The hub did not respond within ${formatSeconds(timeoutMs)}.`;
   let timeoutMessage = addMoveAdvice(new HubError('timeout', silence, { step: 'tcp' }), false).message;

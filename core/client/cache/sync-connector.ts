@@ -10,6 +10,7 @@ import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import type { Random } from '../../base/program-io';
 import { asHubError } from '../../machine/files/file-errors';
 import { askAfresh } from '../../machine/git/answers';
+import { getWaitMs } from '../../machine/wait-setting';
 import type { BatchOutcome } from '../../model/sync/outbox-batches';
 import type { SyncSnapshot } from '../../model/sync/sync-state';
 import { BackgroundSender } from '../outbox/background-sender';
@@ -142,7 +143,7 @@ export class SyncConnector {
       if (failure.code === 'no_leader') this.notifyChange();
     };
     const openHubSession = (): Promise<HubSession> =>
-      openFirstReachable(addresses, connection, REQUEST_TIMEOUT_MS, signal, onFailure);
+      openFirstReachable(addresses, connection, getWaitMs(this.options.env, REQUEST_TIMEOUT_MS), signal, onFailure);
     const { env, log, onRenewalFailed = ({ message }) => log(message) } = this.options;
     const session = await openWithRenewal({ env, signal, onRenewalFailed }, connection, openHubSession).catch(
       asHubError,

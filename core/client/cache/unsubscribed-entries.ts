@@ -4,7 +4,6 @@
  */
 
 import type { Env } from '../../machine/files/platform';
-import { getWaitMs } from '../../machine/wait-setting';
 import { ENTRY_TYPES } from '../../model/entry/entry';
 import { skipWithheldVersions } from '../../model/entry/version-chains';
 import type { Cursor } from '../../model/protocol/log-line';
@@ -29,7 +28,7 @@ export async function fetchUnsubscribed(
   { cursor, since }: { readonly cursor: Cursor; readonly since: string | undefined },
 ): Promise<string | undefined> {
   const { types, origins } = connection;
-  const opening = openProjectSession({ paths, env }, connection, getWaitMs(env, TIMEOUT_MS));
+  const opening = openProjectSession({ paths, env }, connection, TIMEOUT_MS);
   const response = await withSession(opening, (session) =>
     session.request({ kind: 'for_you', types, origins, since }, 'for_you'),
   );

@@ -4,7 +4,6 @@ import { isDeepStrictEqual } from 'node:util';
 import { type HubError, onHubError } from '../../base/errors';
 import type { ForYou, ForYouQuery, MentionedEntry } from '../../machine/cache-db/for-you';
 import type { Env } from '../../machine/files/platform';
-import { getWaitMs } from '../../machine/wait-setting';
 import { isDone, type MentionId } from '../../model/entry/done-mentions';
 import type { Note } from '../../model/entry/notes';
 import { isAnswerUnread, isMentionRead, listReadAnswers, type ReadMark } from '../../model/entry/read-mark';
@@ -145,7 +144,7 @@ export async function markMentionsDone(
 
   const { openProjectSession } = await import('../transport/address-failover');
   const { withSession } = await import('../transport/hub-session');
-  const opening = openProjectSession({ paths, env }, connection, getWaitMs(env, DONE_TIMEOUT_MS));
+  const opening = openProjectSession({ paths, env }, connection, DONE_TIMEOUT_MS);
   return withSession(opening, (session) => session.request({ kind: 'mentions_done', done }, 'mentions_done')).then(
     () => undefined,
     onHubError((error) => error),

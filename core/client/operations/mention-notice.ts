@@ -3,7 +3,6 @@
 import { HubError, onHubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
 import { selectRecentClients } from '../../machine/cache-db/client-queries';
-import { getWaitMs } from '../../machine/wait-setting';
 import { type EntryName, type EntryType, getPersonName } from '../../model/entry/entry';
 import {
   type CheckedMentions,
@@ -37,7 +36,7 @@ const keepUserNames = (names: readonly string[]): string[] =>
 async function requestNames({ paths, options }: LoadedProject, entry?: Omit<EntryName, 'id'>) {
   const { env, signal } = options;
   const connection = await requireConnection(paths, env);
-  const opening = openProjectSession({ paths, env }, connection, getWaitMs(env, NAMES_TIMEOUT_MS), signal);
+  const opening = openProjectSession({ paths, env }, connection, NAMES_TIMEOUT_MS, signal);
   const response = await withSession(opening, (session) =>
     session.request({ kind: 'user_names', entry }, 'user_names'),
   );

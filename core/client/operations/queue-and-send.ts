@@ -17,6 +17,7 @@ import { localAddress } from '../../machine/local-hub/control-client';
 import { defaultDataDir } from '../../machine/local-hub/default-data-dir';
 import { readHubFile } from '../../machine/local-hub/hub-file';
 import { isPrivateHub } from '../../machine/local-hub/private-hub';
+import { getWaitMs } from '../../machine/wait-setting';
 import { FOOTER_NOTICE } from '../../model/context-files/entry-bounds';
 import { hasHeadingEntries } from '../../model/context-files/parse';
 import type { PublishedEntry } from '../../model/entry/entry';
@@ -217,7 +218,7 @@ async function sendQueued(outbox: Outbox, results: Results, options: ShareOption
     return sending.catch(onHubError((error) => error));
   }
 
-  const timeoutMs = options.timeoutMs ?? REQUEST_TIMEOUT_MS;
+  const timeoutMs = getWaitMs(outbox.folder.env, options.timeoutMs ?? REQUEST_TIMEOUT_MS);
   const createTimeoutError = (): HubError =>
     new HubError('timeout', `Sharing timed out after ${formatSeconds(timeoutMs)}.`, { outcome: 'unknown' });
   const send = (signal: AbortSignal): Promise<HubError | undefined> => {

@@ -102,7 +102,7 @@ class OutboxSender {
     const remainingMs = this.getRemainingMs();
     // Connecting gives up just before the deadline, because its error says which step hung, and what to do.
     const timeoutMs = remainingMs === undefined ? REQUEST_TIMEOUT_MS : remainingMs - DEADLINE_MARGIN_MS;
-    const project = { paths, env, warn: this.options.onNotice };
+    const project = { paths, env, warn: this.options.onNotice, hasDeadline: remainingMs !== undefined };
     const opening = openProjectSession(project, connection, timeoutMs, signal, this.lastAddress);
     return opening.catch(onHubError((error) => this.reportUnreachable(error), 'unreachable'));
   }

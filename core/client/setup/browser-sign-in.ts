@@ -17,6 +17,7 @@ import { getMachineName } from '../../machine/machine-name';
 import { mintToken } from '../../machine/mint-token';
 import { describeProviderError, discoverProvider, isSecureUrl, selectScopes } from '../../machine/openid-provider';
 import { requestTokens, type SecretMethod, SpentGrantError } from '../../machine/token-request';
+import { getWaitMs } from '../../machine/wait-setting';
 import { deriveNonce, formatPublicAddress, type PublicAddress } from '../../model/protocol/public-address';
 import { type ProviderSettings, SIGN_IN_PATH, signedInSchema, type SignInSettings } from '../../model/protocol/sign-in';
 import { CERTIFICATE_AUTHORITY, parseToken } from '../../model/protocol/token';
@@ -266,7 +267,12 @@ export async function signInWithBrowser(
   );
   if (previousToken === undefined) {
     // The sign-in has succeeded either way. Without a read mark, the first feed estimates one.
-    const sessionPromise = openFirstReachable(joinedHub.addresses, joinedHub, REQUEST_TIMEOUT_MS, signal);
+    const sessionPromise = openFirstReachable(
+      joinedHub.addresses,
+      joinedHub,
+      getWaitMs(env, REQUEST_TIMEOUT_MS),
+      signal,
+    );
     await withSession(sessionPromise, ({ hello }) => startReadMarks(env, hello)).catch(onHubError(() => undefined));
   }
   return joinedHub;

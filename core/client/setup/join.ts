@@ -10,6 +10,7 @@ import { type Env, userHome } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
 import { getMachineName } from '../../machine/machine-name';
 import { mintToken } from '../../machine/mint-token';
+import { getWaitMs } from '../../machine/wait-setting';
 import { type AccessString, type Invitation, deriveInvitationToken } from '../../model/protocol/invitation';
 import { formatPublicAddress } from '../../model/protocol/public-address';
 import { CERTIFICATE_AUTHORITY, formatToken, requireToken, type Token } from '../../model/protocol/token';
@@ -55,7 +56,12 @@ export async function openJoinedSession(
   const { token, trust } = hub;
   const move = await getMoveStamp(env, { ...hub, hub_addr: hub.addresses[0] ?? '' });
   const session = await openWithRenewal({ env, signal }, hub, () =>
-    openFirstReachable(hub.addresses, { token, trust, move, acceptsOldHub }, REQUEST_TIMEOUT_MS, signal),
+    openFirstReachable(
+      hub.addresses,
+      { token, trust, move, acceptsOldHub },
+      getWaitMs(env, REQUEST_TIMEOUT_MS),
+      signal,
+    ),
   ).catch(explainRejection);
 
   const addresses = [...new Set([...hub.addresses, ...filterUsableAddresses(session.hello.cluster)])];
@@ -91,7 +97,7 @@ export async function joinWithInvitation(invitation: Invitation, { env, signal }
   const sessionPromise = openFirstReachable(
     invitationAddresses,
     { token: formatToken(invitationToken), trust },
-    REQUEST_TIMEOUT_MS,
+    getWaitMs(env, REQUEST_TIMEOUT_MS),
     signal,
   );
 
@@ -124,14 +130,17 @@ export async function joinWithToken(
   { addresses, token, trust }: AccessString,
   { env, signal, cwd }: JoinContext & { readonly cwd: string },
 ): Promise<JoinedHub> {
-  const sessionPromise = openFirstReachable(addresses, { token, trust }, REQUEST_TIMEOUT_MS, signal).catch(
-    (error: unknown) => {
-      if (!(error instanceof HubError) || error.code !== 'unauthenticated') throw error;
-      // The usual advice is to register again, which a CI job can't do.
-      const advice = 'It may have been revoked or replaced. Ask a hub operator for a new token.';
-      throw new HubError(error.code, error.problem, { cause: error, step: 'auth', advice });
-    },
-  );
+  const sessionPromise = openFirstReachable(
+    addresses,
+    { token, trust },
+    getWaitMs(env, REQUEST_TIMEOUT_MS),
+    signal,
+  ).catch((error: unknown) => {
+    if (!(error instanceof HubError) || error.code !== 'unauthenticated') throw error;
+    // The usual advice is to register again, which a CI job can't do.
+    const advice = 'It may have been revoked or replaced. Ask a hub operator for a new token.';
+    throw new HubError(error.code, error.problem, { cause: error, step: 'auth', advice });
+  });
 
   const { hub: hub_id, identity } = await withSession(sessionPromise, ({ hello }) => Promise.resolve(hello));
   const client = 'client' in identity ? identity.client : '';

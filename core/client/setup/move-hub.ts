@@ -13,6 +13,7 @@ import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import type { Env } from '../../machine/files/platform';
 import { findLocalHub, localAddress } from '../../machine/local-hub/control-client';
 import { defaultDataDir } from '../../machine/local-hub/default-data-dir';
+import { getWaitMs } from '../../machine/wait-setting';
 import type { PublicAddress } from '../../model/protocol/public-address';
 import type { Hello } from '../../model/protocol/responses';
 import { CERTIFICATE_AUTHORITY, type Trust } from '../../model/protocol/token';
@@ -239,7 +240,7 @@ async function moveTo(
   // continues: the hub evidently knows this machine, and the sign-in can be renewed only at the new address.
   const endpoint = { address, trust: target.trust, tokens: listTokens(hub) };
   const isAtTarget = hub.routes.every((route) => route.trust === target.trust && route.addresses.includes(address));
-  const hello = await fetchHello(hub.hubId, endpoint, REQUEST_TIMEOUT_MS, signal).catch(
+  const hello = await fetchHello(hub.hubId, endpoint, getWaitMs(env, REQUEST_TIMEOUT_MS), signal).catch(
     onHubError((error) => {
       // There is nothing to move, and a plain address isn't enough to sign in with.
       if (isAtTarget && !keepsWorkingRoutes) throw error;

@@ -4,6 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { HubError, onHubError } from '../../base/errors';
 import { asHubError } from '../../machine/files/file-errors';
 import type { Env } from '../../machine/files/platform';
+import { getWaitMs } from '../../machine/wait-setting';
 import { parseHubAddress } from '../../model/protocol/hub-address';
 import type { ProjectPaths } from '../project/project-directory';
 import { updateConnection, type Connection } from '../state/connection-file';
@@ -177,14 +178,17 @@ interface ProjectSessionOptions {
   /** Receives a warning if the sign-in could not be renewed. */
   readonly warn?: ((message: string) => void) | undefined;
   readonly acceptsOldHub?: boolean;
+  /** Set if the timeout is what remains of a longer task's time, so that the wait setting must not raise it. */
+  readonly hasDeadline?: boolean;
 }
 
 /**
  * Like {@link openFirstReachable}, but for a project. Also renews the sign-in, and saves the hub's addresses.
+ * @param timeoutMs applies unless the wait setting is longer
  * @param failedAddress an address to try last
  */
 export async function openProjectSession(
-  { paths, env, warn, acceptsOldHub }: ProjectSessionOptions,
+  { paths, env, warn, acceptsOldHub, hasDeadline = false }: ProjectSessionOptions,
   connection: Connection,
   timeoutMs: number,
   signal?: AbortSignal,
@@ -192,8 +196,9 @@ export async function openProjectSession(
 ): Promise<HubSession> {
   const addresses = listAddresses(connection).sort((a, b) => Number(a === failedAddress) - Number(b === failedAddress));
   const onRenewalFailed = ({ message }: HubError): void => warn?.(message);
+  const waitMs = hasDeadline ? timeoutMs : getWaitMs(env, timeoutMs);
   const session = await openWithRenewal({ env, signal, onRenewalFailed }, connection, () =>
-    openFirstReachable(addresses, { ...connection, acceptsOldHub }, timeoutMs, signal),
+    openFirstReachable(addresses, { ...connection, acceptsOldHub }, waitMs, signal),
   );
   await saveAdvertisedAddresses(paths, env, connection, session);
   return session;
