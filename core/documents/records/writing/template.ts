@@ -102,6 +102,32 @@ const isStandard = (name: string): boolean =>
   readStatusLabel(name) !== undefined ||
   (classifyFieldName(name) !== undefined && name.split(' ').length <= 3);
 
+/** Each section of the model is compared with all others, and no team's layout has more than this many. */
+const MAX_LAYOUT_SECTIONS = 100;
+
+/** Reduces a very long document to the sections that show its layout: the standard ones, and then the highest. */
+function limitSections<Document extends Outline>(document: Document): Document {
+  if (document.sections.length <= MAX_LAYOUT_SECTIONS) return document;
+
+  // Only one section of each standard name is kept, so that repeats of one can't crowd out the others.
+  const byLevel = document.sections.toSorted((a, b) => a.heading.level - b.heading.level);
+  const standardByKey = new Map<string, Section>();
+  for (const section of byLevel.filter(({ name }) => isStandard(name))) {
+    const key = getNameKey(section.name);
+    if (!standardByKey.has(key)) standardByKey.set(key, section);
+  }
+  const ranked = [...standardByKey.values(), ...byLevel.filter(({ name }) => !isStandard(name))];
+  const kept = new Set(ranked.slice(0, MAX_LAYOUT_SECTIONS));
+
+  const omitted = document.sections.filter((section) => !kept.has(section));
+  const omittedLines = new Set(omitted.flatMap(({ lines }) => lines));
+  return {
+    ...document,
+    sections: document.sections.filter((section) => kept.has(section)),
+    fields: document.fields.filter(({ line }) => !omittedLines.has(line)),
+  };
+}
+
 /**
  * Lists the model's sections that make sense in another record. That leaves out a template's placeholders, and a
  * neighbor's sections about its own subject, such as "Migrating to Kafka".
@@ -460,8 +486,8 @@ export function describeEnglishWords(input: NewRecord, text: string, records: re
  * @param records the folder's records, newest first
  */
 export function renderRecord(input: NewRecord, template: string | undefined, records: readonly Neighbor[]): string {
-  const neighbors = records.slice(0, RECENT_NEIGHBORS);
-  const templateOutline = template === undefined ? undefined : outlineWithLf(template);
+  const neighbors = records.slice(0, RECENT_NEIGHBORS).map(limitSections);
+  const templateOutline = template === undefined ? undefined : limitSections(outlineWithLf(template));
   const chosenModel = findModel(neighbors, templateOutline);
   const model = outlineWithLf(chosenModel?.text ?? DEFAULT_TEMPLATE);
 
@@ -472,7 +498,7 @@ export function renderRecord(input: NewRecord, template: string | undefined, rec
     isUsual(neighbors, (neighbor) => locateStatuses(neighbor).length > 0) !== false;
   const style = {
     // The `x` only makes room for the status. `fillModel` replaces it.
-    model: needsStatus ? ensureStatus(model, 'x', neighbors) : model,
+    model: limitSections(needsStatus ? ensureStatus(model, 'x', neighbors) : model),
     isTemplate: template !== undefined && chosenModel === templateOutline,
     template: templateOutline,
     neighbors,

@@ -3,6 +3,7 @@ import { editStatus } from '../../../../../core/documents/records/writing/edit-s
 import { nameRecord } from '../../../../../core/documents/records/writing/file-name';
 import { outlineRecord } from '../../../../../core/documents/records/writing/outline';
 import { type NewRecord, renderRecord } from '../../../../../core/documents/records/writing/template';
+import { assertFast } from '../../../../support/rules';
 
 const RECORD: NewRecord = {
   title: 'Use a queue',
@@ -26,6 +27,16 @@ function follow(text: string, record = RECORD, template?: string): string {
   }));
   return renderRecord(record, template, neighbors);
 }
+
+describe('a neighbor with thousands of headings', () => {
+  const USUAL = '## Status\n\nAccepted\n\n## Context\n\nWhy.\n\n## Decision\n\nWhat.\n';
+  for (const heading of ['## Part %', '### Part %', '## Metadata\n\nOwner: team %'])
+    it(`is followed quickly, and its usual sections are found: ${heading.split('\n')[0]}`, () => {
+      const parts = Array.from({ length: 6_000 }, (_, index) => `${heading.replace('%', String(index))}\n\nText.\n\n`);
+      const text = `# @. Step\n\n## Summary\n\n${parts.join('')}${USUAL}`;
+      assertFast(() => assert.match(follow(text), /## Status\n\nAccepted\n\n## Context\n\nCron overlaps\./), 3_000);
+    });
+});
 
 describe('what the latest records have in common', () => {
   const NAMES = [
