@@ -38,7 +38,6 @@ import {
 } from '../../reading/view/entry-view';
 import type { Sqlite } from '../database/sqlite';
 import { selectSyncProgress } from './entry-cache';
-import { selectVersion } from './feed-queries';
 import { createPrematurityTest, selectFlags } from './flag-queries';
 import { selectFlaggedBy, selectNotes } from './note-table';
 import type { CachedEntry } from './queries';
@@ -147,7 +146,7 @@ export class EntryReader {
   describeNewest(entries: readonly Versions[]): ReceivedView[] {
     const views: ReceivedView[] = [];
     for (const versions of entries) {
-      const row = this.sql && selectVersion(this.sql, versions.at(-1) ?? versions[0]);
+      const row = this.shared.findRow(versions.at(-1) ?? versions[0]);
       if (row !== undefined) views.push(this.describe(row));
     }
     return views;
@@ -186,7 +185,7 @@ export class EntryReader {
   readHistory(name: VersionName): EntryHistory | undefined {
     const { lifecycles } = this.shared;
     const lifecycle = lifecycles.find(name);
-    const row = this.sql && lifecycle && selectVersion(this.sql, lifecycle.versions.at(-1) ?? name);
+    const row = lifecycle && this.shared.findRow(lifecycle.versions.at(-1) ?? name);
     if (lifecycle === undefined || row === undefined) return undefined;
 
     const { shown, versions } = lifecycle;
@@ -301,7 +300,7 @@ export class EntryReader {
   }
 
   private findRow(entry: StoredEntry): CachedEntry {
-    const row = this.sql && selectVersion(this.sql, entry);
+    const row = this.shared.findRow(entry);
     return { newestId: undefined, declaredStage: undefined, ...row, entry };
   }
 

@@ -51,6 +51,7 @@ const toVersion = ({ entry, declaredStage }: CachedEntry): Version => ({
 export class CachedVersions implements VersionSource {
   readonly lifecycles: Lifecycles;
   private readonly mirroredByOrigin = new Map<string, boolean>();
+  private readonly rowsByKey = new Map<string, CachedEntry>();
   private readonly versionsByKey = new Map<string, Versions | undefined>();
 
   /** @param sql undefined if the project has no cache */
@@ -67,9 +68,13 @@ export class CachedVersions implements VersionSource {
     if (fileVersions !== undefined || this.versionsByKey.has(key)) return fileVersions ?? this.versionsByKey.get(key);
     // A file keeps the first version's ID, so other entries use that ID even after that version was retracted or hidden.
     const cachedEntry =
-      (this.sql && selectVersion(this.sql, name)) ??
-      this.select('where origin = ? and supersedes = ? limit 1', name.origin, name.id)[0];
+      this.findRow(name) ?? this.select('where origin = ? and supersedes = ? limit 1', name.origin, name.id)[0];
     return cachedEntry && this.loadVersions(cachedEntry);
+  }
+
+  /** Finds one version. A version that was loaded isn't read and parsed again, which takes long for a large entry. */
+  findRow(name: VersionName): CachedEntry | undefined {
+    return this.rowsByKey.get(entryKey(name)) ?? (this.sql && selectVersion(this.sql, name));
   }
 
   /** Like {@link findVersions}, but needs no query for an entry that has only one version. */
@@ -83,7 +88,10 @@ export class CachedVersions implements VersionSource {
     const { canRead = () => true } = this.options;
     const [first, ...later] = rows.filter((row) => canRead(row.entry)).map(toVersion);
     const versions: Versions | undefined = first && [first, ...later];
-    for (const row of rows) this.versionsByKey.set(entryKey(row.entry), versions);
+    for (const row of rows) {
+      this.rowsByKey.set(entryKey(row.entry), row);
+      this.versionsByKey.set(entryKey(row.entry), versions);
+    }
     return versions;
   }
 

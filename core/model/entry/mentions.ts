@@ -1,6 +1,6 @@
 /** Finds `@ada` in the text of an entry or a reply. */
 
-import { scanBlocks } from '../../base/blocks';
+import { findLineSpans, scanBlocks } from '../../base/blocks';
 import { blankFencedCode } from '../../base/code-fence';
 import { lazy } from '../../base/lazy';
 import { findCodeSpans } from '../fields/code-spans';
@@ -86,10 +86,13 @@ export const listMentioningParagraphs = (content: string): string[] =>
 /** Finds the first line below an entry's title that mentions one of these names. */
 export function findMentionLine(content: string, names: readonly string[]): string | undefined {
   const body = getRecordBody(content);
-  const lines = blankFencedCode(body ?? content)
-    .split('\n')
-    .slice(body === undefined ? 1 : 0);
-  return lines.find((line) => mentionsUser(line, names));
+  const text = blankFencedCode(body ?? content);
+  for (const [start, end] of findLineSpans(text)) {
+    const isTitle = start === 0 && body === undefined;
+    const line = text.slice(start, end);
+    if (!isTitle && mentionsUser(line, names)) return line;
+  }
+  return undefined;
 }
 
 /**
