@@ -15,7 +15,7 @@ import { endedSessionSchema } from '../state/ended-sessions';
 import { hashGroupSchema } from '../state/erased-lines';
 import type { HubState, IndexedEntry, LogLine } from '../state/hub-state';
 import { isActiveMirror, isCurrentEpoch } from '../state/mirrors';
-import { personSchema, recordSchema } from '../state/records';
+import { personSchema, storedRecordSchema } from '../state/records';
 import { sharedItemSchema } from '../state/shared-items';
 import { parseMark } from '../store/log-reader';
 import { getRedactedSequences } from '../store/redaction';
@@ -72,7 +72,7 @@ const snapshotSchema = z.object({
   head: cursorSchema,
   clients: z.object({
     version: countSchema,
-    records: z.array(recordSchema),
+    records: z.array(storedRecordSchema),
     people: z.array(personSchema).default([]),
     erasedLines: z.array(hashGroupSchema).exactOptional(),
     endedSessions: z.array(endedSessionSchema).exactOptional(),

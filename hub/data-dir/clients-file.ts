@@ -19,7 +19,7 @@ import {
 } from '../state/client-table';
 import { endedSessionSchema } from '../state/ended-sessions';
 import { hashGroupSchema } from '../state/erased-lines';
-import { type ClientRecord, type PersonRecord, personSchema, recordSchema } from '../state/records';
+import { type ClientRecord, type PersonRecord, personSchema, storedRecordSchema } from '../state/records';
 import { sharedItemSchema } from '../state/shared-items';
 import { isAccessUnconfirmed, withUnconfirmedAccess } from '../state/unconfirmed-access';
 import type { DataFiles } from './data-directory';
@@ -35,7 +35,7 @@ const fileSchema = z.looseObject({
   format: z.literal(FORMAT),
   /** Incremented on every change. The maximum leaves headroom below the largest safe integer. */
   version: z.int().min(0).max(MAX_VERSION),
-  clients: z.array(recordSchema),
+  clients: z.array(storedRecordSchema),
   people: z.array(personSchema).default([]),
   // The checksum doesn't cover the next three fields.
   erased_lines: z.array(hashGroupSchema).optional(),

@@ -4,7 +4,7 @@ import { tryParseJson } from '../../core/base/try-parse-json';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import type { ClientTable } from './client-table';
 import { LINK_DIGEST } from './links';
-import { type ClientRecord, type PersonRecord, personSchema, recordSchema, withCurrentName } from './records';
+import { type ClientRecord, type PersonRecord, personSchema, recordSchema } from './records';
 
 export type AccessRow = ClientRecord | PersonRecord;
 /** Changed rows by ID. `undefined` represents a deleted row. */
@@ -51,7 +51,7 @@ function canonicalize(key: string, value: unknown): unknown {
 const encodedRows = new WeakMap<AccessRow, string>();
 
 function encodeRow(row: AccessRow): string {
-  const text = encodedRows.get(row) ?? JSON.stringify(isPersonRow(row) ? row : withCurrentName(row), canonicalize);
+  const text = encodedRows.get(row) ?? JSON.stringify(row, canonicalize);
   encodedRows.set(row, text);
   return text;
 }

@@ -18,6 +18,7 @@ import {
   machineSchema,
   personSchema,
   recordSchema,
+  storedRecordSchema,
   sharedPassSchema,
 } from './records';
 import { sharedItemSchema } from './shared-items';
@@ -61,7 +62,7 @@ export const commandSchema = z.discriminatedUnion('kind', [
    * Replaces any active record with the same project and client name, regardless of ID. Read limits are preserved.
    * `maxNewProjects` overrides the user's daily limit. It is part of the command so that older logs replay unchanged.
    */
-  z.object({ kind: z.literal('register'), record: recordSchema, maxNewProjects: z.int().min(1).optional() }),
+  z.object({ kind: z.literal('register'), record: storedRecordSchema, maxNewProjects: z.int().min(1).optional() }),
   z.object({ kind: z.literal('revoke'), clientId: z.string(), at: timestampSchema }),
   /** `clientId` is a client ID or a user name. A change to one client applies to all of that user's clients. */
   z.object({ kind: z.literal('grant'), clientId: z.string(), access: accessChangeSchema }),

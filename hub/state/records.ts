@@ -9,9 +9,10 @@ import { isClientName } from '../../core/model/entry/entry';
 import { mirrorSourceSchema, readerNoteSchema } from '../../core/model/protocol/mirror';
 import { linkSchema } from '../../core/model/protocol/repository-link';
 import type { DeepReadonly } from '../../core/model/protocol/responses';
-import { isPersonName, repositoryClientName, ROLES } from '../../core/model/protocol/roles';
+import { isPersonName, ROLES } from '../../core/model/protocol/roles';
 import { accessSchema, doneMentionsSchema, projectSchema } from '../../core/model/protocol/schemas';
 import { JOB_PURPOSES } from '../../core/model/protocol/sign-in';
+import { withCurrentName } from './stored-forms/repository-client';
 
 /** The public part of a token. */
 const tokenIdSchema = z.string().regex(/^[0-9a-f]{16}$/, 'must be 16 hex digits');
@@ -64,7 +65,7 @@ export const sharedPassSchema = z.object({
 });
 export type SharedPass = Readonly<z.infer<typeof sharedPassSchema>>;
 
-const storedRecordSchema = z.looseObject({
+export const recordSchema = z.looseObject({
   id: tokenIdSchema,
   project: projectSchema,
   client: clientNameSchema,
@@ -108,20 +109,8 @@ const storedRecordSchema = z.looseObject({
     .exactOptional(),
 });
 
-/**
- * Renames a repository client that still has its legacy name, because that name could collide with a user named
- * `repository`.
- */
-export function withCurrentName<R extends Pick<ClientRecord, 'project' | 'client' | 'person' | 'access'>>(
-  clientRecord: R,
-): R {
-  const { project, client: clientName, person, access: readLimits } = clientRecord;
-  const hasLegacyName =
-    clientName === `repository@${project}` && person === undefined && readLimits?.origins?.join() === project;
-  return hasLegacyName ? { ...clientRecord, client: repositoryClientName(project) } : clientRecord;
-}
-
-export const recordSchema = storedRecordSchema.overwrite(withCurrentName);
+/** For a client that an earlier version may have stored. */
+export const storedRecordSchema = recordSchema.overwrite(withCurrentName);
 
 /**
  * A machine from which a user can register projects. The machine generates its own token secret, so the hub stores only
@@ -180,7 +169,7 @@ export const personSchema = z.looseObject({
 /** The record fields that this version of ctx recognizes. */
 type KnownFields<T extends z.ZodObject> = DeepReadonly<z.infer<z.ZodObject<T['shape']>>>;
 
-export type ClientRecord = KnownFields<typeof storedRecordSchema>;
+export type ClientRecord = KnownFields<typeof recordSchema>;
 export type MachineRecord = KnownFields<typeof machineSchema>;
 export type InvitationRecord = KnownFields<typeof invitationSchema>;
 export type PersonRecord = KnownFields<typeof personSchema>;

@@ -12,8 +12,9 @@ import { type ClientTable, withEndedSessions, withErasedLines, withSharedItems }
 import type { EndedSession } from '../../state/ended-sessions';
 import type { HashGroup } from '../../state/erased-lines';
 import type { LogLine } from '../../state/hub-state';
-import { type ClientRecord, type PersonRecord, withCurrentName } from '../../state/records';
+import type { ClientRecord, PersonRecord } from '../../state/records';
 import type { SharedItem } from '../../state/shared-items';
+import { withCurrentName } from '../../state/stored-forms/repository-client';
 
 /** Thrown when the log is unreachable or stops responding. */
 export class LogUnreachableError extends Error {
@@ -65,8 +66,7 @@ export interface LogStatements {
     redactedSequences: readonly number[],
   ) => Promise<boolean>;
   /**
-   * Updates the client table. Processes too old for the tokens in `newTable` will then detect a changed history and
-   * exit.
+   * Updates the client table.
    * @returns the same as `append`
    */
   readonly changeClients: (oldTable: ClientTable, newTable: ClientTable) => Promise<boolean>;
@@ -134,12 +134,13 @@ const isEndedSessions = (row: Row): row is readonly EndedSession[] => Array.isAr
 const isPerson = (row: Row): row is PersonRecord => 'machines' in row;
 const isSharedItem = (row: Row): row is SharedItem => 'revision' in row;
 const isHashGroup = (row: Row): row is HashGroup => 'hashes' in row;
+const isClient = (row: Row): row is ClientRecord => 'token_digest' in row;
 
 export function withChanges(table: ClientTable, version: number, changes: readonly ClientChange[]): ClientTable {
   const rows = new Map(toClientRows(table));
   for (const { id, record } of changes) {
     if (record === undefined) rows.delete(id);
-    else rows.set(id, record);
+    else rows.set(id, isClient(record) ? withCurrentName(record) : record);
   }
 
   const records: ClientRecord[] = [];
@@ -152,7 +153,7 @@ export function withChanges(table: ClientTable, version: number, changes: readon
     else if (isPerson(row)) people.push(row);
     else if (isSharedItem(row)) items.push(row);
     else if (isHashGroup(row)) groups.push(row);
-    else records.push(withCurrentName(row));
+    else records.push(row);
   }
 
   const tableWithItems = withSharedItems({ version, records, people }, items);

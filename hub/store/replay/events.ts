@@ -16,7 +16,13 @@ import { commandSchema } from '../../state/commands';
 import { findAccountOwner, withIdentity } from '../../state/identities';
 import { withArchived, withMirror } from '../../state/mirrors';
 import { withInvited, withoutPerson, withRole } from '../../state/people';
-import { accountSchema, invitationSchema, type PersonRecord, personSchema, recordSchema } from '../../state/records';
+import {
+  accountSchema,
+  invitationSchema,
+  type PersonRecord,
+  personSchema,
+  storedRecordSchema,
+} from '../../state/records';
 import { restrictReads, withUnconfirmedIdentity } from '../../state/restrict-access';
 import { getTextField } from './audit-history';
 import { createLinkRedoItem, type RedoItem } from './redo';
@@ -118,7 +124,7 @@ export class EventReplay {
     // The event doesn't record whether the user may read this project.
     const owner = by === 'admin' || isRepository ? {} : { person: by, is_guest: true };
 
-    const record = recordSchema.safeParse({
+    const record = storedRecordSchema.safeParse({
       ...(existingRecord ?? owner),
       ...(isRepository && { access: { origins: [project] } }),
       id,

@@ -43,7 +43,7 @@ describe('client access', () => {
     limits: { types: ['task', 'decision'], origins: ['beta'] },
   });
 
-  it("migrates a legacy repository token's name on load and on replication, and no other client's", () => {
+  it("reads a repository token's old name in a file, a database and a Raft log, and renames no other client", () => {
     const named = (more: Partial<ClientRecord>): ClientRecord => ({
       ...record(ONE),
       client: 'repository@alpha',
