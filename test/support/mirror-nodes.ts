@@ -85,7 +85,6 @@ export class MirrorNode {
 }
 
 interface StartOptions {
-  readonly program?: string;
   readonly args?: readonly string[];
   readonly env?: Record<string, string>;
 }
@@ -104,8 +103,8 @@ export class MirrorNodes {
   static async start(engine: Engine, options: StartOptions = {}): Promise<MirrorNodes> {
     const nodes = await MirrorNodes.create(engine, tempDir('ctx-nodes'), await freePorts(3), options);
     // The first hub on a database creates the secrets that the others read.
-    if (nodes.server !== undefined) await nodes.all[0].restart(options.program);
-    await Promise.all(nodes.all.filter(({ isRunning }) => !isRunning).map((node) => node.restart(options.program)));
+    if (nodes.server !== undefined) await nodes.all[0].restart();
+    await Promise.all(nodes.all.filter(({ isRunning }) => !isRunning).map((node) => node.restart()));
     await nodes.waitUntilHealthy();
     nodes.token = (await registerClient(nodes.all[0].hub, 'reader')).token;
     return nodes;
@@ -147,15 +146,14 @@ export class MirrorNodes {
     const createNode = (index: number): MirrorNode => {
       const port = ports[index] ?? 0;
       fs.mkdirSync(path.join(folder, String(index)), { recursive: true });
-      return new MirrorNode(path.join(folder, String(index), 'data'), ({ dataDir, clock }, program) => {
+      return new MirrorNode(path.join(folder, String(index), 'data'), ({ dataDir, clock }) => {
         const env = { ...sharedEnv, ...clock.env };
-        if (server === undefined) return startNode({ dataDir, port, secretFile, peers, args, env, program });
+        if (server === undefined) return startNode({ dataDir, port, secretFile, peers, args, env });
         const own = ['--port', String(port), '--advertise', `127.0.0.1:${port}`, '--engine', 'postgres'];
         return startHub({
           dataDir,
           args: [...own, ...engineArgs, ...args],
           env,
-          ...(program && { program }),
         });
       });
     };
