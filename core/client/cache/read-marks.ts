@@ -29,6 +29,7 @@ import { findHubFolder } from '../state/hub-folder';
 import { type NoticeState, readNoticeFile, toNoticeKey } from './hide-notices';
 import { findProjectCache, type ProjectCache } from './project-cache';
 import { addOtherViews, getViewKey, getViewLimits, type ViewMark } from './read-views';
+import { toDoneMark } from './upgrade/done-mark';
 
 const FORMAT = 1;
 
@@ -63,32 +64,47 @@ function isReadMark(value: unknown): value is StoredReadMark {
   return Number.isSafeInteger(upTo) && Array.isArray(beyond);
 }
 
+interface MarksFile {
+  readonly marks: MarksByView;
+  /** Whether the marks were converted from an older form, and have yet to be stored. */
+  readonly isConverted: boolean;
+}
+
 /**
  * Reads all marks. A corrupt file is treated as missing.
  * @returns `undefined` if a newer version wrote the file
  */
-async function readMarks(file: string): Promise<MarksByView | undefined> {
+async function readMarksFile(file: string): Promise<MarksFile | undefined> {
   const { bytes, stats } = (await readRegularFile(file)) ?? {};
   const text = bytes?.toString('utf8') ?? '';
-  const { format, marks } = (tryParseJson(text) ?? {}) as { readonly format?: number; readonly marks?: object };
-  if (format !== undefined && format > FORMAT) return undefined;
-  const validMarks = Object.entries(marks ?? {}).filter(([, mark]) => isReadMark(mark)) as [string, StoredReadMark][];
-  return Object.fromEntries(validMarks.map(([viewKey, mark]) => [viewKey, withDoneMark(mark, stats?.mtime)]));
+  const stored = (tryParseJson(text) ?? {}) as { readonly format?: number; readonly marks?: object };
+  if (stored.format !== undefined && stored.format > FORMAT) return undefined;
+
+  const marks: Record<string, StoredReadMark> = {};
+  let isConverted = false;
+  for (const [viewKey, mark] of Object.entries(stored.marks ?? {})) {
+    if (!isReadMark(mark)) continue;
+    const isOld = !isReadMark(mark.doneMark);
+    marks[viewKey] = isOld ? { ...mark, doneMark: toDoneMark(mark, stats?.mtime) } : mark;
+    isConverted ||= isOld;
+  }
+  return { marks, isConverted };
 }
 
-/** A mark that lacks the field hasn't been written since Done was added, so all that it has read is done. */
-function withDoneMark(mark: StoredReadMark, writeTime: Date | undefined): StoredReadMark {
-  if (isReadMark(mark.doneMark)) return mark;
-  const { upTo, beyond, startedAt, upToByProject } = mark;
-  return { ...mark, doneMark: { upTo, beyond, startedAt, upToByProject, writtenAt: writeTime?.toISOString() } };
+/** Reads all marks, and stores any that were converted. An agent's sandbox may not allow that. */
+async function readMarks(file: string): Promise<MarksByView> {
+  const { marks = {}, isConverted = false } = (await readMarksFile(file)) ?? {};
+  if (isConverted) await editMarks(file, (newest) => Promise.resolve(newest)).catch(onHubError(() => undefined));
+  return marks;
 }
 
 async function editMarks(file: string, edit: (marks: MarksByView) => Promise<MarksByView>): Promise<void> {
   withFileErrors('write', file, () => fs.mkdirSync(path.dirname(file), { recursive: true, mode: PRIVATE_DIR_MODE }));
   await withLock(`${file}.lock`, { resourceName: file }, async () => {
-    const oldMarks = await readMarks(file);
-    const marks = oldMarks && (await edit(oldMarks));
-    if (JSON.stringify(marks) === JSON.stringify(oldMarks)) return;
+    const old = await readMarksFile(file);
+    if (old === undefined) return;
+    const marks = await edit(old.marks);
+    if (!old.isConverted && JSON.stringify(marks) === JSON.stringify(old.marks)) return;
     const text = `${JSON.stringify({ format: FORMAT, marks })}\n`;
     await writeFileAtomic(file, text, { mode: PRIVATE_FILE_MODE, lockHeld: true });
   });
@@ -228,7 +244,7 @@ export async function updateReadMark(
 export async function loadReadMark(paths: ProjectPaths, env: Env): Promise<StoredReadMark | undefined> {
   const cache = await findProjectCache(paths, env, () => undefined);
   if (cache === undefined) return undefined;
-  const marks = (await readMarks(getReadMarksPath(env, cache.connection.hub_id))) ?? {};
+  const marks = await readMarks(getReadMarksPath(env, cache.connection.hub_id));
   // A new view's mark is stored at once, or it would go on following another view. An agent's sandbox may not allow
   // writing to the user's ctx folder.
   const isStored = getViewKey(cache.connection) in marks;
@@ -241,7 +257,7 @@ export async function loadReadMark(paths: ProjectPaths, env: Env): Promise<Store
 
 /** Loads what the user had read in any project while reading still took a mention off "For you". */
 export async function loadDoneMark(env: Env, connection: Connection): Promise<DoneMark> {
-  const marks = (await readMarks(getReadMarksPath(env, connection.hub_id))) ?? {};
+  const marks = await readMarks(getReadMarksPath(env, connection.hub_id));
   const doneMarks = new Map(Object.entries(marks).map(([key, mark]) => [key, mark.doneMark ?? NOTHING_READ]));
   const writtenAt = Object.values(marks).find(({ doneMark }) => doneMark?.writtenAt)?.doneMark?.writtenAt;
   // No view is the reader's own here, so that none counts for entries that it never received.
