@@ -88,12 +88,14 @@ async function addCommands(program: Command, commandName: string, context: Comma
 
 async function buildProgram(args: readonly string[], context: CommandContext): Promise<Command> {
   const [commandName = ''] = args;
+  // Commander would also find `-V` among a command's arguments, at the start of a text such as "-Very good".
+  const hasCommand = commandName !== '' && !commandName.startsWith('-');
   const program = createProgram(
     'ctx',
     'Share decisions and lessons across your projects and AI agents',
     context.io,
     args,
-  ).version(CTX_VERSION, '-V, --version', 'Show the version');
+  ).version(CTX_VERSION, hasCommand ? '--version' : '-V, --version', 'Show the version');
   if (args.every((argument) => argument === '--help' || argument === '-h')) {
     for (const [name, summary] of Object.entries(SUMMARIES)) program.command(name).description(summary);
   } else {

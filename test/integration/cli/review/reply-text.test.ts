@@ -89,7 +89,14 @@ story("a reply's text", function () {
   });
 
   it('may start with a dash, unless it looks like an option', async () => {
-    for (const words of [['-1, too early'], ['-1'], ['- one\n- two'], ['--force is wrong'], ['I', 'vote', '-1']]) {
+    for (const words of [
+      ['-1, too early'],
+      ['-1'],
+      ['-Very good'],
+      ['- one\n- two'],
+      ['--force is wrong'],
+      ['I', 'vote', '-1'],
+    ]) {
       await ada.json('reply', '1', ...words);
       assert.equal((await readLastReply()).text, words.join(' '));
     }
