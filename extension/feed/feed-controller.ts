@@ -274,6 +274,8 @@ export class FeedController {
     const showReadState = (state: LoadedReadState): void => {
       if (state.warning !== undefined) this.services.log.warn(`${project.name}: ${state.warning}`);
       this.notifier.update(project, state);
+      // The cursor may have moved during the load.
+      this.checkPosition(project);
       const needsReload = this.model.setReadState(project.id, state);
       if (needsReload) pageThrottle.changed();
       else this.showUnread();
@@ -340,8 +342,13 @@ export class FeedController {
     this.showPages();
   }
 
-  /** An entry that the subscription leaves out raises no event, but it moves the cursor, and may mention the user. */
+  /**
+   * Reloads the read state when the cursor has moved, which may raise no event. That matters to a notification that
+   * waits for the sync, and to a narrow subscription, because an entry that it leaves out may mention the user.
+   */
   private checkPosition(project: Project): void {
+    const isNarrow = project.connection?.hasNarrowSubscription === true;
+    if (!isNarrow && !this.notifier.isWaitingForSync(project)) return;
     const position = findLivePosition(project);
     if (position === this.livePositions.get(project)) return;
     this.livePositions.set(project, position);

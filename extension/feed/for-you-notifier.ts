@@ -43,6 +43,7 @@ export class ForYouNotifier {
   private readonly focusListener: vscode.Disposable;
   /** Whether something has arrived while the window didn't have the focus. */
   private isWaitingForFocus = false;
+  private readonly syncingProjects = new WeakSet<Project>();
 
   /** @param reload has {@link update} called again, with what is still unread by then */
   constructor(
@@ -56,12 +57,21 @@ export class ForYouNotifier {
     });
   }
 
+  /** Whether a notification waits for the project's sync, after which {@link update} must be called again. */
+  isWaitingForSync(project: Project): boolean {
+    return this.syncingProjects.has(project);
+  }
+
   update(project: Project, state: LoadedReadState): void {
+    this.syncingProjects.delete(project);
     const messages = listUnreadMessages(state);
     if (messages.length === 0 || !getSetting('ctxHub.feed.notify')) return;
-    // Wait for the whole sync, or each of its batches would be a notification. The state is loaded again after it.
+    // Wait for the whole sync, or each of its batches would be a notification.
     const position = findLivePosition(project);
-    if (position === undefined || state.lastSequence < position) return;
+    if (position === undefined || state.lastSequence < position) {
+      this.syncingProjects.add(project);
+      return;
+    }
 
     if (!vscode.window.state.focused) {
       this.isWaitingForFocus = true;

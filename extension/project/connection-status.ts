@@ -39,6 +39,7 @@ export interface ConnectionInfo {
   /** Whether the hub runs on this machine, in which case the extension can start it. */
   readonly isLocal: boolean;
   readonly types: readonly EntryType[];
+  readonly hasNarrowSubscription?: boolean;
 }
 
 export type ProjectStatus =

@@ -10,6 +10,7 @@ import * as vscode from 'vscode';
 import { HubError, getErrorMessage, onHubError } from '../../core/base/errors';
 import { SerialQueue } from '../../core/base/serial-queue';
 import { getConnectionKey } from '../../core/client/cache/active-connection';
+import { hasNarrowSubscription } from '../../core/client/cache/project-cache';
 import { SyncClient } from '../../core/client/cache/sync-client';
 import { Catalog } from '../../core/client/catalog/catalog';
 import { promoteDrafts } from '../../core/client/operations/promote-drafts';
@@ -352,6 +353,7 @@ export class OpenProject {
       trust: connection.trust,
       isLocal,
       types: connection.types ?? ENTRY_TYPES,
+      hasNarrowSubscription: hasNarrowSubscription(connection),
     };
     const idleSnapshot = { phase: 'idle', address: undefined, cursor: undefined, head: undefined, outbox: 0 } as const;
     this.setStatus({ kind: 'connected', connection: info, sync: idleSnapshot });
