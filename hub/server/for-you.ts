@@ -3,7 +3,7 @@
 import { HubError } from '../../core/base/errors';
 import { MAX_FRAME_BYTES } from '../../core/base/limits';
 import { DAY_MS } from '../../core/base/units';
-import { type DoneMentions, NOTHING_DONE } from '../../core/model/entry/done-mentions';
+import { assertDone, type DoneMentions, NOTHING_DONE } from '../../core/model/entry/done-mentions';
 import { listNamesOf } from '../../core/model/entry/mentions';
 import type { Recipient } from '../../core/model/lifecycle/audience';
 import type { Request } from '../../core/model/protocol/requests';
@@ -68,14 +68,18 @@ export function findRecipient(context: UserContext, caller: Identity): Recipient
   return { ...state, client: name, projects: clients.map(({ project }) => project) };
 }
 
-/** @throws HubError `invalid` for a time that no mention can have yet, because it would never expire */
+/**
+ * @throws HubError `invalid` for a time that no mention can have yet, because it would never expire, or `too_large` if
+ * the user's list had no room for all of them
+ */
 export async function storeDoneMentions(context: UserContext, done: DoneMentions, caller: Identity): Promise<void> {
   const name = findUserName(context, caller);
   if (name === undefined) throw new HubError('forbidden', 'Only an approved user has mentions.');
   const latestTime = new Date(Date.now() + MAX_CLOCK_DIFFERENCE_MS).toISOString();
-  if ([done.up_to ?? '', ...done.mentions.map(({ at }) => at)].some((time) => time > latestTime))
+  if (done.mentions.some(({ at }) => at > latestTime))
     throw new HubError('invalid', "A mention's time is in the future.");
   await executeCommand(context.engine, { kind: 'mentions_done', name, done, at: new Date().toISOString() }, 'applied');
+  assertDone(done.mentions, findDoneMentions(context.engine.clients.table, name, Date.now()));
 }
 
 async function readLines({ engine }: HubContext, sequences: readonly number[], maxBytes: number) {

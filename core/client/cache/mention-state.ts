@@ -106,5 +106,5 @@ export async function receiveMentionState(hello: Hello, env: Env, user: User): P
   if (hubState === undefined) return undefined;
   const { done } = await updateMentionState(env, user, hubState);
   const lacksMentions = done.mentions.some((mention) => !isDone(mention, hubState.done));
-  return lacksMentions || (done.up_to ?? '') > (hubState.done.up_to ?? '') ? done : undefined;
+  return lacksMentions ? done : undefined;
 }

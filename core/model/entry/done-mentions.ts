@@ -1,14 +1,15 @@
 /**
  * Keeps track of the mentions that a user is done with. The hub and each of the user's machines have a list, and
- * merging only ever adds to it, so the lists may be exchanged in any order.
+ * merging gives the same result whatever the order, so the lists may be exchanged at any time.
  */
 
+import { HubError } from '../../base/errors';
 import { DAY_MS } from '../../base/units';
 
 /** How long a mention stays under "For you" if the user does nothing about it. */
 const MENTION_DAYS = 30;
-/** The hub sends the list with every `hello`. */
-export const MAX_DONE_MENTIONS = 500;
+/** The list is in every `hello`, and must fit in one request. */
+export const MAX_DONE_MENTIONS = 2_000;
 
 /** A restored hub reuses sequence numbers, so the time is part of a mention's identity. */
 export interface MentionId {
@@ -21,8 +22,6 @@ export interface MentionId {
 export interface DoneMentions {
   /** Oldest first. */
   readonly mentions: readonly MentionId[];
-  /** Every mention up to this time is done. It takes the place of the oldest ones in a list that has grown too long. */
-  readonly up_to?: string | undefined;
 }
 
 export const NOTHING_DONE: DoneMentions = { mentions: [] };
@@ -30,25 +29,42 @@ export const NOTHING_DONE: DoneMentions = { mentions: [] };
 /** Returns the time of the oldest mention that can still be open. */
 export const getOldestMentionTime = (nowMs: number): string => new Date(nowMs - MENTION_DAYS * DAY_MS).toISOString();
 
-export const isDone = ({ sequence, at }: MentionId, done: DoneMentions): boolean =>
-  at <= (done.up_to ?? '') || done.mentions.some((other) => other.sequence === sequence && other.at === at);
+const getKey = ({ sequence, at }: MentionId): string => `${at} ${sequence}`;
 
-/** Combines lists, and drops the mentions that have expired anyway. */
+/** A list is immutable, and is asked about each of the user's mentions and replies. */
+const keysByList = new WeakMap<DoneMentions, ReadonlySet<string>>();
+
+export function isDone(mention: MentionId, done: DoneMentions): boolean {
+  const keys = keysByList.get(done) ?? new Set(done.mentions.map(getKey));
+  keysByList.set(done, keys);
+  return keys.has(getKey(mention));
+}
+
+/**
+ * Combines lists, and drops the mentions that have expired anyway. A full list drops its oldest, which are then open
+ * again: the user sees that, but wouldn't see a question that was closed for them.
+ */
 export function mergeDoneMentions(lists: readonly DoneMentions[], nowMs: number): DoneMentions {
   const oldestTime = getOldestMentionTime(nowMs);
-  let upTo = '';
   const mentionsByKey = new Map<string, MentionId>();
-  for (const list of lists) {
-    if (list.up_to !== undefined && list.up_to > upTo) upTo = list.up_to;
-    for (const { sequence, at } of list.mentions) mentionsByKey.set(`${at} ${sequence}`, { sequence, at });
+  for (const { sequence, at } of lists.flatMap(({ mentions }) => mentions)) {
+    if (at >= oldestTime) mentionsByKey.set(getKey({ sequence, at }), { sequence, at });
   }
 
   const sorted = [...mentionsByKey.values()].sort(
     (a, b) => Date.parse(a.at) - Date.parse(b.at) || a.sequence - b.sequence,
   );
-  const lastDropped = sorted.at(-MAX_DONE_MENTIONS - 1);
-  if (lastDropped !== undefined && lastDropped.at > upTo) upTo = lastDropped.at;
+  return { mentions: sorted.slice(-MAX_DONE_MENTIONS) };
+}
 
-  const mentions = sorted.filter(({ at }) => at > upTo && at >= oldestTime);
-  return upTo < oldestTime ? { mentions } : { mentions, up_to: upTo };
+/**
+ * @param done the list after the mentions were added to it
+ * @throws HubError `too_large` if it had no room for one of them
+ */
+export function assertDone(mentions: readonly MentionId[], done: DoneMentions): void {
+  if (done.mentions.length < MAX_DONE_MENTIONS || mentions.every((mention) => isDone(mention, done))) return;
+  const count = MAX_DONE_MENTIONS.toLocaleString('en-US');
+  throw new HubError('too_large', `Can't mark this as done, because you are done with ${count} newer items.`, {
+    advice: `Reply to it instead, or wait until it is ${MENTION_DAYS} days old.`,
+  });
 }

@@ -11,13 +11,12 @@ export const cursorSchema = z.object({ sequence: z.int().min(0), digest: z.strin
 
 export const projectSchema = z.string().refine(isProjectName, 'is not a valid project name');
 
-const hubTimeSchema = () => z.iso.datetime({ precision: 3 });
-
 /** See `DoneMentions`. */
 export const doneMentionsSchema = () =>
   z.object({
-    mentions: z.array(z.object({ sequence: z.int().min(1), at: hubTimeSchema() })).max(MAX_DONE_MENTIONS),
-    up_to: hubTimeSchema().optional(),
+    mentions: z
+      .array(z.object({ sequence: z.int().min(1), at: z.iso.datetime({ precision: 3 }) }))
+      .max(MAX_DONE_MENTIONS),
   });
 
 export const accessSchema = z.object({

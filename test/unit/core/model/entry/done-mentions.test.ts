@@ -17,11 +17,10 @@ describe('the mentions that are done', () => {
     assert.ok(!isDone(mention(3, 0), { mentions: [mention(3, DAY_MS)] }));
   });
 
-  it('stay done when the list is full', () => {
-    const mentions = Array.from({ length: 2 * MAX_DONE_MENTIONS }, (_, index) => mention(index + 1, DAY_MS - index));
+  it('never include an older mention that is still open, however many there are', () => {
+    const mentions = Array.from({ length: 2 * MAX_DONE_MENTIONS }, (_, index) => mention(index + 2, DAY_MS - index));
     const done = mergeDoneMentions([{ mentions }], NOW_MS);
-    assert.equal(done.mentions.length, MAX_DONE_MENTIONS);
-    assert.ok(mentions.every((old) => isDone(old, done)));
-    assert.ok(!isDone(mention(5_000, 0), done));
+    assert.deepEqual(done.mentions, mentions.slice(MAX_DONE_MENTIONS));
+    assert.ok(!isDone(mention(1, 2 * DAY_MS), done));
   });
 });
