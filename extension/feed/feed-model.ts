@@ -138,8 +138,10 @@ export interface FeedReadState {
   readonly mark: ReadMark;
   /** The entries with mentions that wait for the user, the newest mention first. */
   readonly mentioned?: readonly MentionedEntry[];
-  /** The flagged entries that the page lacks, because the subscription leaves them out. */
-  readonly unsubscribedFlags?: readonly ReceivedView[];
+  /** The project's own entries that have a flag to answer. */
+  readonly flags?: readonly ReceivedView[];
+  /** What teammates have proposed for the project. */
+  readonly proposals?: readonly ReceivedView[];
   /** The unread answers to the user's flags, newest first. */
   readonly answers?: readonly FlagAnswer[];
   /** The entries with unread replies for the user, the newest reply first. */
@@ -154,7 +156,8 @@ interface FeedSource {
   readonly mark: ReadMark;
   readonly reader: FeedReader;
   readonly mentioned: readonly MentionedEntry[];
-  readonly unsubscribedFlags: readonly ReceivedView[];
+  readonly flags: readonly ReceivedView[];
+  readonly proposals: readonly ReceivedView[];
   readonly answers: readonly FlagAnswer[];
   readonly replied: readonly RepliedEntry[];
 }
@@ -173,7 +176,8 @@ const NEW_SOURCE: FeedSource = {
   mark: EVERYTHING_READ,
   reader: ANONYMOUS_READER,
   mentioned: [],
-  unsubscribedFlags: [],
+  flags: [],
+  proposals: [],
   answers: [],
   replied: [],
 };
@@ -387,7 +391,7 @@ export class FeedModel {
 
   /** @returns whether the source's page has to be loaded again */
   setReadState(id: SourceId, state: FeedReadState): boolean {
-    const { mark, reader, mentioned = [], answers = [], replied = [], unsubscribedFlags = [] } = state;
+    const { mark, reader, mentioned = [], answers = [], replied = [], flags = [], proposals = [] } = state;
     const followedProjects = new Set(reader.followedProjects);
     const changedRules = new Set(reader.changedRules);
     const previous = this.getSource(id);
@@ -396,7 +400,8 @@ export class FeedModel {
       mentioned,
       answers,
       replied,
-      unsubscribedFlags,
+      flags,
+      proposals,
       reader: { ...reader, followedProjects, changedRules },
     };
     this.update(id, current);
@@ -611,15 +616,12 @@ export class FeedModel {
   }
 
   private listSourceConcerns(id: SourceId, kind: Concern['kind']): EntryRow[] {
-    const { page, mark, mentioned, answers, unsubscribedFlags } = this.getSource(id);
+    const { mark, mentioned, answers, flags, proposals } = this.getSource(id);
     switch (kind) {
       case 'flag':
-        return [...page.flagged, ...unsubscribedFlags].map((entry) => ({
-          ...this.toEntryRow(id, entry),
-          concern: { kind },
-        }));
+        return flags.map((entry) => ({ ...this.toEntryRow(id, entry), concern: { kind } }));
       case 'proposal':
-        return page.proposals.map((entry) => ({ ...this.toEntryRow(id, entry), concern: { kind } }));
+        return proposals.map((entry) => ({ ...this.toEntryRow(id, entry), concern: { kind } }));
       case 'answer':
         return answers
           .filter((answer) => isAnswerUnread(answer, mark))

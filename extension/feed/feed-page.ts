@@ -59,10 +59,6 @@ export interface FeedPage {
   readonly uncountedDay?: string | undefined;
   /** The unread entries, which aren't limited to the page, and are filtered only by the hidden projects. */
   readonly unread: readonly ArrivedEntry[];
-  /** The project's own entries that have a flag to answer. */
-  readonly flagged: readonly ReceivedView[];
-  /** What teammates have proposed for the project. */
-  readonly proposals: readonly ReceivedView[];
   /** The entries on which the user has written a note, by the keys of their newest versions. */
   readonly notedKeys: ReadonlySet<string>;
   /** The number of entries of each project. */
@@ -80,8 +76,6 @@ export const EMPTY_PAGE: FeedPage = {
   backlogEntries: [],
   unloaded: [],
   unread: [],
-  flagged: [],
-  proposals: [],
   notedKeys: new Set(),
   counts: new Map(),
   archivedProjects: [],
@@ -130,8 +124,6 @@ export async function loadFeedPage(catalog: Catalog, query: FeedPageQuery): Prom
   const laterRows = await loadRows(catalog, laterFeed, query);
   const earlierRows = await loadRows(catalog, { ...scan, entries: pickedEntries }, query);
   const backlogEntries = await catalog.getBacklogEntries(scan.imports, MAX_BACKLOG_ROWS);
-  const flagged = await catalog.listOpenFlags();
-  const proposals = await catalog.listOpenProposals();
   return {
     hubId: connection.hub_id,
     items: [...laterRows, ...earlierRows],
@@ -139,8 +131,6 @@ export async function loadFeedPage(catalog: Catalog, query: FeedPageQuery): Prom
     unloaded: scan.entries.filter(({ sequence }) => !pickedSequences.has(sequence)),
     uncountedDay: scan.hasMore ? findLastDay(scan.entries) : undefined,
     unread,
-    flagged,
-    proposals,
     notedKeys: await catalog.listNotedKeys(),
     counts,
     archivedProjects: summary.progress?.archived ?? [],

@@ -1,6 +1,6 @@
 /**
  * Loads what decides which of a project's entries are unread: the read mark that all windows and `ctx feed` share, the
- * project's followed rules, and the user's open mentions, and unread answers and replies. Does not import `vscode`.
+ * project's followed rules, and what is "For you". Does not import `vscode`.
  */
 
 import { getReadMarksPath, loadReadMark } from '../../core/client/cache/read-marks';
@@ -25,17 +25,18 @@ export async function loadReadState(root: string): Promise<LoadedReadState | und
   const env = process.env;
   const connection = await readConnection(paths, env);
   const catalog = connection && new Catalog({ paths, project: connection.project, env });
-  const page = catalog && (await loadUserFeed(catalog, { limit: 0 }));
+  const page = catalog && (await loadUserFeed(catalog, { limit: 0, listsProposals: true }));
   const mark = await loadReadMark(paths, env);
   if (connection === undefined || page === undefined || mark === undefined) return undefined;
 
-  const { answers, mentioned, reader, replied, unsubscribedFlags, forYouWarning, lastSequence } = page;
+  const { answers, mentioned, reader, replied, flags, proposals, forYouWarning, lastSequence } = page;
   return {
     files: [getReadMarksPath(env, connection.hub_id), getMentionStatePath(env, connection)],
     answers,
     replied,
     mentioned,
-    unsubscribedFlags,
+    flags,
+    proposals,
     warning: forYouWarning,
     lastSequence,
     mark,

@@ -39,15 +39,17 @@ export function selectUnsubscribed(
       ?.some((version) => !canRead(filter, version) || (version.received_at ?? '') < since) === true;
 
   // Only the client knows what was read. It also keeps an entry whose mention was just answered, whose page is open.
-  const { mentioned, replied, answers } = selectForYou(sql, entries, recipient, {
+  const { mentioned, replied, answers, flags, proposals } = selectForYou(sql, entries, recipient, {
     nowMs,
     replyRange: { afterSequence: 0, readSequences: [], since: getOldestMentionTime(nowMs) },
+    project,
+    listsProposals: true,
     isSelected: isUnsubscribed,
     listsClosed: true,
     limit: MAX_ENTRIES + 1,
   });
-  const flagged = project === undefined ? [] : entries.listFlagged(project).filter(isUnsubscribed);
-  const all = [...[...mentioned, ...replied, ...answers].map(({ entry }) => entry), ...flagged];
+  const waiting = [...flags, ...proposals].filter(isUnsubscribed);
+  const all = [...[...mentioned, ...replied, ...answers].map(({ entry }) => entry), ...waiting];
   const distinct = [...new Map(all.map((entry) => [entry.sequence, entry])).values()];
 
   const listSequences = (entry: ReceivedView): number[] => {

@@ -14,11 +14,13 @@ import { isPage } from '../../documents/guides/page-names';
 import { selectSyncProgress, type SyncProgress } from '../../machine/cache-db/entry-cache';
 import { EntryReader, type EntryHistory, type FlagAnswer } from '../../machine/cache-db/entry-reader';
 import { selectEntryUpTo } from '../../machine/cache-db/feed-queries';
-import { hasFlags } from '../../machine/cache-db/flag-queries';
 import {
   type ForYou,
   type ForYouQuery,
+  listOpenFlags,
   mayHaveForYou,
+  mayHaveOpenFlags,
+  type OpenFlag,
   type MentionedEntry,
   type RepliedEntry,
   selectForYou,
@@ -37,12 +39,10 @@ import { type StoredEntry, entryKey } from '../../model/entry/entry';
 import { ENTRY_TYPES, type EntryType } from '../../model/entry/entry-types';
 import {
   type Conversation,
-  type EntryNotes,
-  keepNewestNotes,
   NO_CONVERSATION,
   type Note,
 } from '../../model/entry/notes';
-import { isWrittenBy, type ArrivedEntry } from '../../model/entry/read-mark';
+import type { ArrivedEntry } from '../../model/entry/read-mark';
 import { isDocument } from '../../model/entry/stage-notes';
 import type { Recipient } from '../../model/lifecycle/audience';
 import type { VersionName, Lifecycle } from '../../model/lifecycle/lifecycle';
@@ -57,7 +57,6 @@ import type { Hit } from '../../reading/search/rank';
 import { describeUnknownProject } from '../../reading/search/unknown-project';
 import type { EntryQuery, MixedQuery } from '../../reading/view/entry-query';
 import {
-  type FlaggedView,
   type EntryView,
   type FileEntry,
   getFirstVersionName,
@@ -82,7 +81,6 @@ import {
   scanFeed,
   listStoredSequences,
   loadFeed,
-  loadOpenProposals,
   loadSharedEntries,
 } from './feed';
 import { markForgotten } from './forgotten-proposals';
@@ -96,18 +94,7 @@ import type { RuleMode } from './rule-entries';
 import { listPipedIds, listShortIds } from './short-ids';
 import { listSequences } from './snapshot';
 
-/** A flagged entry, with the notes of all of its open flags. */
-export type OpenFlag = FlaggedView & EntryNotes;
-
-/** Lists the project's flagged entries, newest first. A connection without a project gets the user's own instead. */
-function listOpenFlags(entryReader: EntryReader, { project, client }: Connection): FlaggedView[] {
-  const hasProject = project !== '';
-  return entryReader
-    .listFlagged(hasProject ? project : undefined)
-    .filter((entry) => entry.stage !== 'obsolete')
-    .filter((entry) => hasProject || isWrittenBy(entry, { client }))
-    .sort((a, b) => b.sequence - a.sequence);
-}
+export type { OpenFlag };
 
 /** Keeps one view of each version, in the order in which the versions first appear. */
 const dropRepeats = (entries: readonly ReceivedView[]): ReceivedView[] => [
@@ -117,7 +104,7 @@ const dropRepeats = (entries: readonly ReceivedView[]): ReceivedView[] => [
 /** Counts the open flags of another of the user's projects, whose folder may be gone. */
 export async function countOpenFlags(connection: Connection, env: Env): Promise<number> {
   const { entries } = createProjectCache(env, connection, () => undefined);
-  return (await entries.read((sql) => listOpenFlags(new EntryReader(sql), connection).length)) ?? 0;
+  return (await entries.read((sql) => listOpenFlags(new EntryReader(sql), connection.project, connection.client).length)) ?? 0;
 }
 
 export class Catalog {
@@ -460,15 +447,10 @@ export class Catalog {
   async listOpenFlags(): Promise<OpenFlag[]> {
     const cache = await this.source.findCache();
     if (cache === undefined) return [];
-    const { connection } = cache;
-    const hasProject = connection.project !== '';
+    const { project, client } = cache.connection;
     return this.source.listShared(
-      (sql) => hasFlags(sql, hasProject ? connection.project : undefined),
-      (entryReader) =>
-        listOpenFlags(entryReader, connection).map((entry) => {
-          const openNotes = entryReader.listNotes(entry).filter(({ isOpen }) => isOpen);
-          return { ...entry, ...keepNewestNotes(openNotes) };
-        }),
+      (sql) => mayHaveOpenFlags(sql, project),
+      (entryReader) => listOpenFlags(entryReader, project, client),
     );
   }
 
@@ -527,11 +509,6 @@ export class Catalog {
     const cache = await this.source.findCache();
     const names = await cache?.entries.read((sql) => selectNotedBy(sql, cache.connection.client));
     return new Set(names?.map(entryKey));
-  }
-
-  /** Lists the proposals that teammates have made for the project. */
-  listOpenProposals(): Promise<ReceivedView[]> {
-    return loadOpenProposals(this.source);
   }
 
   /** Lists the project's entries whose newest version is a draft. */

@@ -10,14 +10,12 @@ import {
   type FeedRange,
   selectLastArrival,
   scanArrivals,
-  selectProposedSequences,
   selectStoredSequences,
 } from '../../machine/cache-db/feed-queries';
 import { type Backlog, selectBacklogs } from '../../machine/cache-db/import-queries';
 import type { CachedEntry } from '../../machine/cache-db/queries';
 import { CachedVersions } from '../../machine/cache-db/version-source';
 import type { Sqlite } from '../../machine/database/sqlite';
-import { getPersonName } from '../../model/entry/entry';
 import { type EntryKind, toEntryType } from '../../model/entry/entry-kind';
 import { ENTRY_TYPES } from '../../model/entry/entry-types';
 import { type ArrivedEntry, getFeedSequence, toArrivedEntry } from '../../model/entry/read-mark';
@@ -194,22 +192,4 @@ export async function loadSharedEntries(source: CatalogSource, sequences: readon
 /** Lists those of the given versions that haven't been retracted or hidden. */
 export async function listStoredSequences(source: CatalogSource, sequences: readonly number[]): Promise<number[]> {
   return (await source.readShared((sql) => selectStoredSequences(sql, sequences))) ?? [];
-}
-
-const MAX_PROPOSALS = 100;
-
-/**
- * Lists what the user's teammates have proposed for the project, newest first. An import's old proposals are left out.
- */
-export async function loadOpenProposals(source: CatalogSource): Promise<ReceivedView[]> {
-  const cache = await source.findCache();
-  const { project, client = '' } = cache?.connection ?? {};
-  if (project === undefined) return [];
-  const sequences = await cache?.entries.read((sql) => selectProposedSequences(sql, project, MAX_PROPOSALS));
-  return (await loadSharedEntries(source, sequences ?? [])).filter(
-    (entry) =>
-      entry.stage === 'proposed' &&
-      entry.news !== undefined &&
-      getPersonName(entry.author ?? '') !== getPersonName(client),
-  );
 }

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { type HubError, onHubError } from '../../base/errors';
 import type { ForYou, ForYouQuery, MentionedEntry } from '../../machine/cache-db/for-you';
 import type { Env } from '../../machine/files/platform';
-import { isDone, type MentionId } from '../../model/entry/done-mentions';
+import { assertDone, isDone, type MentionId } from '../../model/entry/done-mentions';
 import type { Note } from '../../model/entry/notes';
 import { isAnswerUnread, isMentionRead, listReadAnswers, type ReadMark } from '../../model/entry/read-mark';
 import type { ReceivedView } from '../../reading/view/entry-view';
@@ -13,7 +13,7 @@ import { createUnsubscribedCache, findProjectCache, hasNarrowSubscription } from
 import { loadDoneMark } from '../cache/read-marks';
 import type { ProjectPaths } from '../project/project-directory';
 import { type Connection, readConnection, requireConnection } from '../state/connection-file';
-import type { Catalog, OpenFlag } from './catalog';
+import type { Catalog } from './catalog';
 
 /** Done is stored locally first, so the user shouldn't wait long for the hub. */
 const DONE_TIMEOUT_MS = 3_000;
@@ -21,11 +21,9 @@ const DONE_TIMEOUT_MS = 3_000;
 export interface UserForYou extends ForYou {
   /** The names that mention the user. */
   readonly names: readonly string[];
-  /** The project's open flags on entries that its subscription leaves out. */
-  readonly unsubscribedFlags: readonly OpenFlag[];
 }
 
-interface UserForYouQuery extends Pick<ForYouQuery, 'limit'> {
+interface UserForYouQuery extends Pick<ForYouQuery, 'limit' | 'listsProposals'> {
   /** Selects the replies and answers that are unread, or else all of them since a time. */
   readonly after: ReadMark | Date;
   readonly isSelected?: ForYouQuery['isSelected'] | undefined;
@@ -53,10 +51,11 @@ export async function refreshUnsubscribed({ reader, options: { env } }: Catalog)
 }
 
 function toQuery(
-  { after, isSelected = () => true, limit }: UserForYouQuery,
+  { after, isSelected = () => true, limit, listsProposals }: UserForYouQuery,
+  project: string,
   done: (note: MentionId) => boolean,
 ): ForYouQuery {
-  const common = { nowMs: Date.now(), isSelected, limit };
+  const common = { nowMs: Date.now(), isSelected, limit, project, listsProposals };
   if (after instanceof Date)
     return { ...common, replyRange: { afterSequence: 0, readSequences: [], since: after.toISOString() } };
   return {
@@ -80,6 +79,15 @@ function combine<Item extends { readonly entry: ReceivedView }>(
   return [...itemsByEntry.values()].sort((a, b) => (getLast(b)?.sequence ?? 0) - (getLast(a)?.sequence ?? 0));
 }
 
+/** Like {@link combine}, for lists of entries. */
+function combineEntries<Entry extends ReceivedView>(
+  cached: readonly Entry[] = [],
+  fetched: readonly Entry[] = [],
+): Entry[] {
+  const entriesBySequence = new Map([...cached, ...fetched].map((entry) => [entry.sequence, entry]));
+  return [...entriesBySequence.values()].sort((a, b) => b.sequence - a.sequence);
+}
+
 /** Lists the mentions that the user had read while that still took them off "For you". */
 async function listReadBeforeDone(env: Env, connection: Connection, mentioned: readonly MentionedEntry[]) {
   if (mentioned.length === 0) return [];
@@ -90,7 +98,7 @@ async function listReadBeforeDone(env: Env, connection: Connection, mentioned: r
   );
 }
 
-const NOTHING: UserForYou = { mentioned: [], replied: [], answers: [], names: [], unsubscribedFlags: [] };
+const NOTHING: UserForYou = { mentioned: [], replied: [], answers: [], flags: [], proposals: [], names: [] };
 
 /**
  * Uses only local files, so call {@link refreshUnsubscribed} first.
@@ -106,7 +114,7 @@ export async function loadForYou(catalog: Catalog, query: UserForYouQuery): Prom
   let done = storedDone;
   for (;;) {
     const recipient = { client: connection.client, names, done };
-    const forYouQuery = toQuery(query, (note) => isDone(note, { mentions: recipient.done.mentions }));
+    const forYouQuery = toQuery(query, connection.project, (note) => isDone(note, recipient.done));
     const cached = await catalog.selectForYou(recipient, forYouQuery);
     const fetched = await unsubscribed?.selectForYou(recipient, forYouQuery);
     const mentioned = combine(cached?.mentioned, fetched?.mentioned, ({ mentions }) => mentions.at(-1));
@@ -114,7 +122,7 @@ export async function loadForYou(catalog: Catalog, query: UserForYouQuery): Prom
     // Store these as done, so that the user's other machines learn of them, and select again to fill their places.
     const readMentions = await listReadBeforeDone(env, connection, mentioned);
     if (readMentions.length > 0) {
-      done = { ...done, mentions: [...done.mentions, ...readMentions] };
+      done = { mentions: [...done.mentions, ...readMentions] };
       await updateMentionState(env, connection, { done }).catch(onHubError(() => undefined));
       continue;
     }
@@ -123,8 +131,9 @@ export async function loadForYou(catalog: Catalog, query: UserForYouQuery): Prom
       mentioned,
       replied: combine(cached?.replied, fetched?.replied, ({ replies }) => replies.at(-1)),
       answers: combine(cached?.answers, fetched?.answers, (answer) => answer),
+      flags: combineEntries(cached?.flags, fetched?.flags),
+      proposals: combineEntries(cached?.proposals, fetched?.proposals),
       names,
-      unsubscribedFlags: ((await unsubscribed?.listOpenFlags()) ?? []).filter(forYouQuery.isSelected),
     };
   }
 }
@@ -141,6 +150,7 @@ export async function markMentionsDone(
 ): Promise<HubError | undefined> {
   const connection = await requireConnection(paths, env);
   const { done } = await updateMentionState(env, connection, { done: { mentions } });
+  assertDone(mentions, done);
 
   const { openProjectSession } = await import('../transport/address-failover');
   const { withSession } = await import('../transport/hub-session');

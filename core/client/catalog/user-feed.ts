@@ -7,7 +7,7 @@
 
 import { HubError } from '../../base/errors';
 import { selectEntryUpTo, selectKeysAfter } from '../../machine/cache-db/feed-queries';
-import type { ForYou } from '../../machine/cache-db/for-you';
+import type { ForYou, ForYouQuery } from '../../machine/cache-db/for-you';
 import type { Env } from '../../machine/files/platform';
 import { MAX_LISTED_BACKLOG } from '../../model/entry/backlog';
 import { ENTRY_TYPES, entryKey } from '../../model/entry/entry';
@@ -48,7 +48,10 @@ import type { FeedQuery, Feed } from './feed';
 import { loadForYou, markMentionsDone, refreshUnsubscribed } from './for-you';
 
 export interface UserFeedQuery
-  extends Pick<EntryQuery, 'project' | 'kind'>, Pick<FeedQuery, 'listsImports' | 'listsReplaced'> {
+  extends
+    Pick<EntryQuery, 'project' | 'kind'>,
+    Pick<FeedQuery, 'listsImports' | 'listsReplaced'>,
+    Pick<ForYouQuery, 'listsProposals'> {
   /**
    * Selects the entries that the hub received since this time, whether or not they were read, instead of unread ones.
    */
@@ -61,8 +64,8 @@ export interface UserFeed extends Feed {
   readonly backlogEntries: readonly ReceivedView[];
   readonly isUnread: (entry: ArrivedEntry) => boolean;
   readonly flags: readonly OpenFlag[];
-  /** Those of the flags that are on entries that the subscription leaves out. */
-  readonly unsubscribedFlags: readonly OpenFlag[];
+  /** Empty unless the query asks for them. */
+  readonly proposals: readonly ReceivedView[];
   /** The entries with mentions that wait for the user, read or not, even beyond the limit. Empty for a time range. */
   readonly mentioned: readonly MentionedEntry[];
   readonly hasMoreMentions: boolean;
@@ -163,16 +166,18 @@ export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Prom
   // A reply matters even if its entry is a draft that was withdrawn.
   const matchesFilter = createEntryTest({ project, kind, includesDormant: true }, catalog.project);
   const forYouWarning = await refreshUnsubscribed(catalog);
-  const forYouQuery = { after: since ?? readMark, isSelected: matchesFilter, limit: MAX_FOR_YOU_ENTRIES + 1 };
-  const { mentioned, replied, answers, names, unsubscribedFlags } = await loadForYou(catalog, forYouQuery);
+  const { mentioned, replied, answers, flags, proposals, names } = await loadForYou(catalog, {
+    after: since ?? readMark,
+    isSelected: matchesFilter,
+    limit: MAX_FOR_YOU_ENTRIES + 1,
+    listsProposals: query.listsProposals,
+  });
   const hasMention = (entry: ReceivedView): boolean => {
     if (since !== undefined) return mentionsUser(entry.content, names);
     const { mentions = [] } = mentioned.find((other) => other.entry.sequence === entry.sequence) ?? {};
     return mentions.some((mention) => mention.note === undefined && !isMentionRead(mention, entry, readMark));
   };
 
-  const cachedFlags = await catalog.listOpenFlags();
-  const isCached = ({ sequence }: OpenFlag): boolean => cachedFlags.some((flag) => flag.sequence === sequence);
   return {
     ...feed,
     mentioned: since === undefined ? mentioned.slice(0, MAX_FOR_YOU_ENTRIES) : [],
@@ -180,7 +185,6 @@ export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Prom
     hasMention,
     readMark,
     forYouWarning,
-    unsubscribedFlags,
     isUnread,
     answers,
     replied: replied.slice(0, MAX_FOR_YOU_ENTRIES),
@@ -190,7 +194,8 @@ export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Prom
     hasMore: feed.hasMore || backlogEntries.length > room,
     imports,
     backlogEntries: backlogEntries.slice(0, room),
-    flags: [...cachedFlags, ...unsubscribedFlags.filter((flag) => !isCached(flag))],
+    flags,
+    proposals,
     lookedAt: storedReadMark?.lookedAt,
     lastSequence: summary.progress?.cursor?.sequence ?? 0,
   };
@@ -275,7 +280,11 @@ export async function markNotesRead(catalog: Catalog, sequence: number): Promise
 }
 
 /** Marks mentions, replies and answers as read. The mentions stay under "For you". */
-export async function markForYouRead(readerProject: ProjectPaths, env: Env, forYou: ForYou): Promise<void> {
+export async function markForYouRead(
+  readerProject: ProjectPaths,
+  env: Env,
+  forYou: Pick<ForYou, 'mentioned' | 'replied' | 'answers'>,
+): Promise<void> {
   const notes: Pick<Note, 'sequence'>[] = [...forYou.answers, ...forYou.replied.flatMap(({ replies }) => replies)];
   const entries: ReceivedView[] = [];
   for (const { entry, mentions } of forYou.mentioned) {

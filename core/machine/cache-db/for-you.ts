@@ -1,12 +1,16 @@
 /** Decides what is "For you". A client runs this on its cache, and the hub on its index, so that they agree. */
 
 import { getOldestMentionTime, isDone } from '../../model/entry/done-mentions';
-import { isNoteBy, type Note } from '../../model/entry/notes';
+import { getPersonName } from '../../model/entry/entry';
+import { type EntryNotes, isNoteBy, keepNewestNotes, type Note } from '../../model/entry/notes';
+import { isWrittenBy } from '../../model/entry/read-mark';
 import { findTextMention, isMentionOpen, type Mention, type Recipient } from '../../model/lifecycle/audience';
 import type { Versions } from '../../model/lifecycle/lifecycle';
-import type { ReceivedView } from '../../reading/view/entry-view';
+import type { FlaggedView, ReceivedView } from '../../reading/view/entry-view';
 import type { Sqlite } from '../database/sqlite';
 import type { EntryReader, FlagAnswer } from './entry-reader';
+import { selectProposedSequences } from './feed-queries';
+import { hasFlags } from './flag-queries';
 import { type NamedPlace, selectMentions } from './mention-table';
 import { selectFlaggedBy } from './note-table';
 import { hasRepliesAfter, ReplyQueries, type ReplyRange } from './reply-queries';
@@ -26,6 +30,9 @@ export interface RepliedEntry {
   readonly replies: readonly Note[];
 }
 
+/** A flagged entry, with the notes of all of its open flags. */
+export type OpenFlag = FlaggedView & EntryNotes;
+
 /** In each list, the entry with the newest item comes first. */
 export interface ForYou {
   /** The mentions that wait for the user, whether or not they were read. */
@@ -34,12 +41,23 @@ export interface ForYou {
   readonly replied: readonly RepliedEntry[];
   /** What other users did about the user's flags. */
   readonly answers: readonly FlagAnswer[];
+  /** The flags that the project has yet to answer. */
+  readonly flags: readonly OpenFlag[];
+  /** What the user's teammates have proposed for the project. */
+  readonly proposals: readonly ReceivedView[];
 }
 
 export interface ForYouQuery {
   readonly nowMs: number;
   readonly replyRange: ReplyRange;
-  /** Selects entries. */
+  /**
+   * Lists this project's flags, which wait for all of its users. An empty name, as outside a project, lists those on the
+   * user's own entries.
+   */
+  readonly project?: string | undefined;
+  /** Also lists the project's proposals. */
+  readonly listsProposals?: boolean | undefined;
+  /** Selects the entries with mentions, replies and answers. */
   readonly isSelected: (entry: ReceivedView) => boolean;
   /** Leaves out replies and answers. */
   readonly isRead?: ((entry: ReceivedView, note: Pick<Note, 'sequence' | 'at'>) => boolean) | undefined;
@@ -57,7 +75,30 @@ export const mayHaveForYou = (
 ): boolean =>
   hasRepliesAfter(sql, query.replyRange.afterSequence) ||
   selectMentions(sql, names, getOldestMentionTime(query.nowMs)).length > 0 ||
-  selectFlaggedBy(sql, client).length > 0;
+  selectFlaggedBy(sql, client).length > 0 ||
+  (query.project !== undefined && mayHaveOpenFlags(sql, query.project)) ||
+  selectProposalCandidates(sql, query).length > 0;
+
+export const mayHaveOpenFlags = (sql: Sqlite, project: string): boolean => hasFlags(sql, project || undefined);
+
+/** Lists the `flags` of {@link ForYou} alone. See {@link ForYouQuery.project}. */
+export function listOpenFlags(entries: EntryReader, project: string, client: string): OpenFlag[] {
+  const flags: OpenFlag[] = [];
+  for (const entry of entries.listFlagged(project || undefined)) {
+    if (entry.stage === 'obsolete') continue;
+    if (project === '' && !isWrittenBy(entry, { client })) continue;
+    const openNotes = entries.listNotes(entry).filter(({ isOpen }) => isOpen);
+    flags.push({ ...entry, ...keepNewestNotes(openNotes) });
+  }
+  return flags.sort((a, b) => b.sequence - a.sequence);
+}
+
+const MAX_PROPOSALS = 100;
+
+function selectProposalCandidates(sql: Sqlite, { project, listsProposals }: ForYouQuery): number[] {
+  if (project === undefined || listsProposals !== true) return [];
+  return selectProposedSequences(sql, project, MAX_PROPOSALS);
+}
 
 class ForYouScan {
   private readonly replyQueries: ReplyQueries;
@@ -119,6 +160,25 @@ class ForYouScan {
       .filter((answer) => isRead?.(answer.entry, answer) !== true);
   }
 
+  listFlags(): OpenFlag[] {
+    const { project } = this.query;
+    if (project === undefined || !mayHaveOpenFlags(this.sql, project)) return [];
+    return listOpenFlags(this.entries, project, this.recipient.client);
+  }
+
+  /** An import's old proposals aren't news, so they are left out. */
+  listProposals(): ReceivedView[] {
+    const sequences = selectProposalCandidates(this.sql, this.query);
+    if (sequences.length === 0) return [];
+    const user = getPersonName(this.recipient.client);
+    return this.entries
+      .describeNewest(this.entries.shared.loadBySequence(sequences))
+      .filter(
+        ({ stage, news, author = '' }) => stage === 'proposed' && news !== undefined && getPersonName(author) !== user,
+      )
+      .sort((a, b) => b.sequence - a.sequence);
+  }
+
   private describeIfSelected(versions: Versions): ReceivedView | undefined {
     return this.entries.describeNewest([versions]).find(this.query.isSelected);
   }
@@ -150,5 +210,11 @@ class ForYouScan {
 
 export function selectForYou(sql: Sqlite, entries: EntryReader, recipient: Recipient, query: ForYouQuery): ForYou {
   const scan = new ForYouScan(sql, entries, recipient, query);
-  return { mentioned: scan.listMentioned(), replied: scan.listReplied(), answers: scan.listAnswers() };
+  return {
+    mentioned: scan.listMentioned(),
+    replied: scan.listReplied(),
+    answers: scan.listAnswers(),
+    flags: scan.listFlags(),
+    proposals: scan.listProposals(),
+  };
 }

@@ -4,9 +4,12 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { DAY_MS } from '../../../../core/base/units';
+import { Catalog } from '../../../../core/client/catalog/catalog';
+import { loadUserFeed } from '../../../../core/client/catalog/user-feed';
 import { projectPaths } from '../../../../core/client/project/project-directory';
 import { requireConnection, writeConnection } from '../../../../core/client/state/connection-file';
 import { withSession } from '../../../../core/client/transport/hub-session';
+import { MAX_DONE_MENTIONS, type MentionId } from '../../../../core/model/entry/done-mentions';
 import { FOR_YOU_PATH, type ForYouList } from '../../../../core/model/protocol/web-api';
 import { filesWith } from '../../../support/files-with';
 import { type HubProcess, startHub } from '../../../support/hub-process';
@@ -151,6 +154,7 @@ describe('For you', function () {
     const file = path.join(folder, fs.readdirSync(folder).find((name) => name.endsWith('.json')) ?? '');
     fs.writeFileSync(file, JSON.stringify({ format: 1, marks: { ' ': { upTo: 0, beyond: ['shop/read'] } } }));
     assert.deepEqual(await listOpen(eve), ['@eve, two.']);
+    assert.match(fs.readFileSync(file, 'utf8'), /"doneMark"/, 'the first load stores the converted mark');
 
     if (hasTerminal) await eve.look('feed');
     await eve.print('sync');
@@ -183,8 +187,29 @@ describe('For you', function () {
     assert.match(output, /^Done with #\d+: Entry asks\nNo mention waits for you on #\d+: Entry tells\n$/);
   });
 
+  it('keeps a mention open while the list of what is done fills up, and says when it is full', async () => {
+    const uma = await join(hub, 'uma', 'den');
+    await share(ada, 'waits', '@uma, still there?');
+    const at = new Date().toISOString();
+    const sendDone = (mentions: readonly MentionId[]) =>
+      withSession(projectSession(uma, 'den'), (session) =>
+        session.request({ kind: 'mentions_done', done: { mentions } }, 'mentions_done'),
+      );
+    const later = Array.from({ length: MAX_DONE_MENTIONS + 1 }, (_, index) => ({ sequence: 10_000 + index, at }));
+    await sendDone(later.slice(0, 1));
+    await sendDone(later.slice(1));
+    assert.deepEqual(await listOpen(uma), ['@uma, still there?']);
+
+    await assert.rejects(sendDone(later.slice(0, 1)), { code: 'too_large' });
+    const { code, stderr } = await uma.run('feed', '--done', 'shop/waits');
+    assert.notEqual(code, 0);
+    assert.match(stderr, /2,000 newer items/);
+    await uma.print('reply', 'shop/waits', 'Yes.');
+    assert.deepEqual(await listOpen(uma), []);
+  });
+
   it('rejects Done for a time that would never expire', async () => {
-    const done = { mentions: [], up_to: '2999-01-01T00:00:00.000Z' };
+    const done = { mentions: [{ sequence: 1, at: '2999-01-01T00:00:00.000Z' }] };
     const sending = withSession(projectSession(ada, 'shop'), (session) =>
       session.request({ kind: 'mentions_done', done }, 'mentions_done'),
     );
@@ -232,6 +257,27 @@ describe('For you', function () {
         assert.doesNotMatch((await user.run(...args)).stdout, /Entry for-/);
       assert.doesNotMatch(readExport(user), /walrus/);
     });
+
+  it("has a project's flags and its teammates' proposals, whatever it subscribes to", async () => {
+    const owner = await join(hub, 'pia', 'mill');
+    const teammate = await join(hub, 'rex', 'mill');
+    await owner.print('connection', 'subscribe', 'task');
+    for (const [user, title] of [
+      [owner, 'Use water'],
+      [teammate, 'Use wind'],
+    ] as const)
+      await user.print('add', 'decision', title, '-m', 'Why not.', '--status', 'Proposed', '--share');
+    await share(teammate, 'stones', 'They last.');
+    await ada.print('flag', 'mill/stones', 'wrong', 'They crack.');
+    await owner.print('sync');
+
+    const catalog = new Catalog({ paths: projectPaths(owner.cwd), project: 'mill', env: owner.env });
+    const { flags = [], proposals = [] } = (await loadUserFeed(catalog, { limit: 0, listsProposals: true })) ?? {};
+    assert.deepEqual(
+      [...flags, ...proposals].map(({ title }) => title),
+      ['Entry stones', 'Use wind'],
+    );
+  });
 
   it('keeps no copy of an unsubscribed entry that was hidden or retracted, or of an erased mention', async () => {
     const ivy = await join(hub, 'ivy', 'kiosk');

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { loadReadMark } from '../../../../core/client/cache/read-marks';
 import { Catalog } from '../../../../core/client/catalog/catalog';
-import { markAsRead, markReadUpTo } from '../../../../core/client/catalog/user-feed';
+import { loadUserFeed, markAsRead, markReadUpTo } from '../../../../core/client/catalog/user-feed';
 import { projectPaths } from '../../../../core/client/project/project-directory';
 import { ANONYMOUS_READER } from '../../../../core/model/entry/read-mark';
 import { FeedModel } from '../../../../extension/feed/feed-model';
@@ -110,7 +110,16 @@ story('unread entries', () => {
   });
 
   it("asks the author's teammates about a proposal, until it is decided", async () => {
-    const listProposals = async (user: CliProject) => (await loadPage(user)).proposals.map(({ title }) => title);
+    const listProposals = async (user: CliProject): Promise<string[] | undefined> => {
+      await output(user, 'sync');
+      const catalog = new Catalog({
+        paths: projectPaths(user.dir),
+        project: user === web ? 'web' : 'shop',
+        env: user.env,
+      });
+      const feed = await loadUserFeed(catalog, { limit: 0, listsProposals: true });
+      return feed?.proposals.map(({ title }) => title);
+    };
     await output(
       team.ada,
       'add',

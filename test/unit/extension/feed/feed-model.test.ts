@@ -200,8 +200,8 @@ describe('feed model', () => {
       entry: asking,
       mentions: [{ sequence: asking.sequence, at: '', name: 'ada', client: 'bob@desk', versionIds: [asking.id] }],
     }));
-    model.setReadState('a', { ...NOTHING_READ, mentioned, answers: [answer] });
-    model.setPage('a', page([flagged, answered, plain, mention, taskMention], { flagged: [flagged] }));
+    model.setReadState('a', { ...NOTHING_READ, mentioned, answers: [answer], flags: [flagged] });
+    model.setPage('a', page([flagged, answered, plain, mention, taskMention]));
     const listForYou = () => model.forYouRows.map((row) => `${row.concern?.kind} ${row.entry.sequence}`);
     assert.deepEqual(listForYou(), ['mention 5', 'mention 4', 'answer 2', 'flag 1']);
     assert.deepEqual([listShown(model), model.countUnread()], [[3], 1]);
@@ -225,8 +225,8 @@ describe('feed model', () => {
       { entry: flagged, replies: [reply(3)] },
     ];
     const model = new FeedModel(10);
-    model.setReadState('a', { reader: READER, mark: { upTo: 2, beyond: [] }, replied });
-    model.setPage('a', page([flagged, plain], { flagged: [flagged] }));
+    model.setReadState('a', { reader: READER, mark: { upTo: 2, beyond: [] }, replied, flags: [flagged] });
+    model.setPage('a', page([flagged, plain]));
     const listForYou = () => model.forYouRows.map((row) => `${row.concern?.kind} ${row.replies?.length ?? 0}`);
     assert.deepEqual([listForYou(), model.countUnread()], [['reply 2', 'flag 1'], 0]);
     model.markAnswersRead([plain, flagged], 4);
@@ -306,14 +306,14 @@ describe('feed model', () => {
   });
 
   it('lists a flagged entry of the project apart from the others', () => {
-    const model = createModel();
-    model.setPage('a', page([entry(2), entry(1)], { flagged: [entry(1)] }));
+    const model = createModel(entry(1), entry(2));
+    model.setReadState('a', { ...NOTHING_READ, flags: [entry(1)] });
     assert.deepEqual([listShown(model), model.forYouRows.map((row) => row.entry.sequence)], [[2], [1]]);
   });
 
   it("lists a teammate's proposal apart too, but only once if it is flagged", () => {
-    const model = createModel();
-    model.setPage('a', page([entry(3), entry(2), entry(1)], { flagged: [entry(1)], proposals: [entry(2), entry(1)] }));
+    const model = createModel(entry(1), entry(2), entry(3));
+    model.setReadState('a', { ...NOTHING_READ, flags: [entry(1)], proposals: [entry(2), entry(1)] });
     assert.deepEqual([listShown(model), model.forYouRows.map((row) => row.entry.sequence)], [[3], [1, 2]]);
   });
 
