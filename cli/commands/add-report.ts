@@ -4,7 +4,6 @@ import path from 'node:path';
 import type { ProgramIo } from '../../core/base/program-io';
 import type { AddedItem, ChangeResult } from '../../core/client/operations/change';
 import type { EntryType } from '../../core/model/entry/entry';
-import { formatEntryName } from '../../core/model/entry/entry-name';
 import { getDeclaredStage } from '../../core/model/entry/status';
 import { toTitleLine } from '../../core/model/entry/untrusted-text';
 import type { EntryView } from '../../core/reading/view/entry-view';
@@ -36,10 +35,8 @@ export function reportRecordChanges({ record, notes = [] }: AddedItem, result: C
   for (const note of notes) io.stderr(`${sanitizeLine(note)}\n`);
 }
 
-function formatSimilarEntry(entry: EntryView, isTerminal: boolean): string {
-  // Show the number only in a terminal, because scripts may look for the ID.
-  const number = isTerminal ? entry.number : undefined;
-  const name = formatEntryName({ label: entry.label, number }, entry.name ?? entry.id);
+function formatSimilarEntry(entry: EntryView, shortId: string | undefined): string {
+  const name = shortId ?? entry.label ?? entry.name ?? entry.id;
   const project = entry.origin ?? 'this project';
   return `  ${name}  ${project}  ${toTitleLine(entry.title)}\n`;
 }
@@ -47,9 +44,10 @@ function formatSimilarEntry(entry: EntryView, isTerminal: boolean): string {
 const canBeRetiredHere = (entry: EntryView): boolean =>
   entry.source !== 'hub' && getDeclaredStage(entry) !== 'obsolete';
 
-export function formatSimilarEntries(entries: readonly EntryView[], isTerminal: boolean): string {
+/** @param shortIds empty outside a terminal, because scripts may look for the ID */
+export function formatSimilarEntries(entries: readonly EntryView[], shortIds: readonly string[]): string {
   if (entries.length === 0) return '';
-  const rows = entries.map((entry) => formatSimilarEntry(entry, isTerminal)).join('');
+  const rows = entries.map((entry, index) => formatSimilarEntry(entry, shortIds[index])).join('');
   const list = `Similar entries (${entries.length}):\n${rows}`;
   if (!entries.some(canBeRetiredHere)) return list;
   return `${list}If the new entry replaces one of these: ctx retire <id> --by <new id>\n`;

@@ -76,7 +76,9 @@ async function runAdd(
   await warnIfIgnored(paths, [addition.file], io);
 
   const similarEntries = await findSimilarEntries(addition, input.replaces, checkout);
-  if (!isJson) io.stdout(formatSimilarEntries(similarEntries, io.stdoutIsTty));
+  const showsShortIds = io.stdoutIsTty && similarEntries.length > 0;
+  const shortIds = showsShortIds ? await checkout.catalog.listShortIds(similarEntries) : [];
+  if (!isJson) io.stdout(formatSimilarEntries(similarEntries, shortIds));
 
   const shouldShare = options.share ?? (await askToShare(addition, paths, io, prompter));
   let share: ShareReport | undefined;

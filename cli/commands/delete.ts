@@ -10,9 +10,9 @@ import type { Prompter } from '../../core/machine/terminal/prompter';
 import { createPrompter, type InputFlags } from '../../core/machine/terminal/prompts';
 import { getEntryKind } from '../../core/model/entry/entry-kind';
 import { getShareNote } from '../../core/model/entry/share-notes';
+import { getItemArgument } from '../../core/model/entry/shared-versions';
 import { formatDraftNote } from '../../core/model/entry/stage-notes';
 import { chooseWording } from '../../core/model/entry/wording';
-import { formatItemArgument } from '../common/command-names';
 import { addCommand, createNoticePrinter, formatJsonOutput, sanitizeLine, sanitizeTitle } from '../common/output';
 import { offerToRestore } from '../common/restore-offer';
 import type { CommandContext } from './command-context';
@@ -56,7 +56,7 @@ async function runDelete(reference: string, flags: DeleteFlags, context: Command
   const { item, isInGit, isShared, isQueued, canRetire, isDraft, replacementIds } = plan;
   const { id, location } = item;
   const kind = getEntryKind(item);
-  const name = formatItemArgument(item, chooseWording(io));
+  const name = getItemArgument(item, chooseWording(io));
   const prompter = createPrompter(flags, io);
   const print = (line: string): void => (flags.json === true ? undefined : io.stdout(`${line}\n`));
 

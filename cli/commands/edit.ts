@@ -16,11 +16,10 @@ import { createPrompter, type InputFlags } from '../../core/machine/terminal/pro
 import { COLOR_CODES_NOTICE, hasColorCodes } from '../../core/model/context-files/entry-input';
 import { toLf } from '../../core/model/context-files/fields';
 import { getEntryKind } from '../../core/model/entry/entry-kind';
-import { formatRetractionAdvice } from '../../core/model/entry/shared-versions';
+import { formatRetractionAdvice, getItemArgument } from '../../core/model/entry/shared-versions';
 import { getStateLabel } from '../../core/model/entry/stage';
 import { getDeclaredStage } from '../../core/model/entry/status';
 import { chooseWording } from '../../core/model/entry/wording';
-import { formatItemArgument } from '../common/command-names';
 import { editFile, editText } from '../common/draft-file';
 import { offerToClearFlags } from '../common/flag-offer';
 import { offerToJoin } from '../common/join-offer';
@@ -167,7 +166,7 @@ async function runEdit(reference: string, flags: EditFlags, context: CommandCont
   const record = await checkout.findRecord(item);
   if (record !== undefined) return editRecord(checkout, item, record, flags, context);
   if (item.location === undefined) {
-    const advice = `If it is on another branch, merge that first. To retire it: ctx delete ${id} --share`;
+    const advice = `If it is on another branch, merge that first. To retire it: ctx delete ${getItemArgument(item, chooseWording(io))} --share`;
     throw new HubError('bad_data', "This project shared it, but it isn't in this folder's files.", { advice });
   }
 
@@ -224,7 +223,7 @@ async function runEdit(reference: string, flags: EditFlags, context: CommandCont
   if (shouldShare === false && (await checkout.isMirrored())) io.stderr('Readers get the edit once it is merged.\n');
   else if (shouldShare === false)
     io.stderr(
-      `${wasUnqueued ? '' : 'Other projects still have the previous version. '}To share yours: ctx share --id ${formatItemArgument(savedItem, chooseWording(io))}\n`,
+      `${wasUnqueued ? '' : 'Other projects still have the previous version. '}To share yours: ctx share --id ${getItemArgument(savedItem, chooseWording(io))}\n`,
     );
   if (outcome !== undefined) await offerToClearFlags(checkout, [outcome], flags, io);
 

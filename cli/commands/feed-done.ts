@@ -3,7 +3,7 @@
 import type { ProgramIo } from '../../core/base/program-io';
 import { loadForYou, markForYouRead, markMentionsDone } from '../../core/client/catalog/user-feed';
 import { EVERYTHING_READ } from '../../core/model/entry/read-mark';
-import { getNewestSequence, getShortName, type ReceivedView } from '../../core/reading/view/entry-view';
+import { getNewestSequence, type ReceivedView } from '../../core/reading/view/entry-view';
 import { createNoticePrinter, type JsonFlag, printResult, sanitizeLine, sanitizeTitle } from '../common/output';
 import { resolveEntryOrLink } from './entry-lookup';
 
@@ -29,7 +29,7 @@ export async function runFeedDone(references: readonly string[], flags: JsonFlag
 
     results.push({ id, type, origin, number, count: mentions.length });
     const action = mentions.length > 0 ? 'Done with' : 'No mention waits for you on';
-    text += `${action} ${sanitizeLine(getShortName(entry, catalog.project))}: ${sanitizeTitle(entry.title)}\n`;
+    text += `${action} ${sanitizeLine(await catalog.getShortId(entry))}: ${sanitizeTitle(entry.title)}\n`;
   }
   printResult(flags, io, 'mentions_done', { entries: results }, text);
   if (warning !== undefined) createNoticePrinter(io)(warning);

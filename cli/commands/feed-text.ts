@@ -12,7 +12,7 @@ import { formatEntryName } from '../../core/model/entry/entry-name';
 import { listLabels as listStageLabels } from '../../core/model/entry/entry-warnings';
 import { describeNote, describeReplyCount, formatNoteText, type Note } from '../../core/model/entry/notes';
 import { type FeedReader, isChangedRule } from '../../core/model/entry/read-mark';
-import { getStage } from '../../core/model/entry/stage';
+import { getStage, type RelatedEntry } from '../../core/model/entry/stage';
 import { getStageNotes, listCredits } from '../../core/model/entry/stage-notes';
 import { toPlainTitle, toSingleLine } from '../../core/model/entry/untrusted-text';
 import { quoteMention } from '../../core/model/lifecycle/audience';
@@ -53,12 +53,18 @@ function listLabels(item: ReceivedView, reader: FeedReader): string[] {
 
 const MAX_REPLACED_NUMBERS = 3;
 
-function formatTitleSuffix(item: ReceivedView, reader: FeedReader): string {
+function formatTitleSuffix(item: ReceivedView, reader: FeedReader, style: TerminalStyle): string {
   const { predecessors, successor } = item;
   if (isChangedRule(item, reader)) return ' (run "ctx rules update")';
-  if (successor?.number !== undefined) return ` (replaced by ${formatEntryName(successor)})`;
-  const numbers = predecessors.slice(0, MAX_REPLACED_NUMBERS).map((predecessor) => formatEntryName(predecessor));
-  return numbers.length === 0 ? '' : ` (replaces ${numbers.join(', ')})`;
+
+  // A label alone would mean the ADR in the reader's project. Scripts may match piped rows, so those keep it.
+  const formatName = ({ label, number }: Pick<RelatedEntry, 'label' | 'number'>, project: string): string => {
+    const needsProject = label !== undefined && project !== reader.project && style.width !== Infinity;
+    return needsProject ? `${project}/${label}` : formatEntryName({ label, number });
+  };
+  if (successor?.number !== undefined) return ` (replaced by ${formatName(successor, successor.project)})`;
+  const names = predecessors.slice(0, MAX_REPLACED_NUMBERS).map((predecessor) => formatName(predecessor, item.origin));
+  return names.length === 0 ? '' : ` (replaces ${names.join(', ')})`;
 }
 
 const describeImport = ({ count }: Backlog): string => `Imported ${pluralize(count, 'entry', 'entries')}`;
@@ -172,7 +178,7 @@ function formatItems(
     const labels = [...mentionLabels, ...listLabels(item, reader)].map((label) => `[${label}] `).join('');
 
     const replyCount = item.reply_count === undefined ? '' : ` (${describeReplyCount(item.reply_count)})`;
-    const suffix = formatTitleSuffix(item, reader) + replyCount;
+    const suffix = formatTitleSuffix(item, reader, style) + replyCount;
     const titleWidth = Math.max(
       MIN_TITLE_WIDTH,
       style.width - measureWidth(name + kind + origin + author + labels + suffix),

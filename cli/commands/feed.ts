@@ -2,6 +2,7 @@
 
 import { type Command, Option } from 'commander';
 import { HubError, onHubError } from '../../core/base/errors';
+import { getAt } from '../../core/base/get-at';
 import type { ProgramIo } from '../../core/base/program-io';
 import { loadReadMark } from '../../core/client/cache/read-marks';
 import type { Catalog, MentionedEntry } from '../../core/client/catalog/catalog';
@@ -31,7 +32,7 @@ import type { HideNotice } from '../../core/model/protocol/responses';
 import { toReleasedText, toFeedJson, toFlagJson, toRepliesJson } from '../../core/reading/view/entry-json';
 import type { EntryQuery } from '../../core/reading/view/entry-query';
 import type { ReceivedView } from '../../core/reading/view/entry-view';
-import { findCommandName } from '../common/command-names';
+import { findCommandName, withPrintableLabels } from '../common/command-names';
 import { addFilterOptions, type FilterOptions, parseKindArgument, parseEntryQuery } from '../common/entry-options';
 import { describeEmptyFilter } from '../common/entry-output';
 import { formatOpenFlags } from '../common/flag-report';
@@ -143,9 +144,12 @@ async function printFeed(
   const now = new Date();
   const style = getTerminalStyle(io);
 
-  const shownItems = [...listOtherEntries(page), ...backlogEntries, ...latestItems];
+  const items = [...listOtherEntries(page), ...backlogEntries, ...latestItems];
+  const shownItems = await withPrintableLabels(items, catalog, io);
   const names = await catalog.listShortIds(shownItems);
-  const mentionText = formatMentions(mentioned, await catalog.listShortIds(mentions), page, style);
+  const namedMentions = await withPrintableLabels(mentions, catalog, io);
+  const mentionRows = mentioned.map((item, index) => ({ ...item, entry: getAt(namedMentions, index) }));
+  const mentionText = formatMentions(mentionRows, await catalog.listShortIds(mentions), page, style);
   const answerNames = await catalog.listShortIds(answers.map(({ entry }) => entry));
   const answerText = formatAnswers(answers, answerNames, style);
   const replyText = formatReplies(replied, await catalog.listShortIds(replied.map(({ entry }) => entry)), style);

@@ -21,7 +21,7 @@ import { formatEntryName } from '../../core/model/entry/entry-name';
 import { getRuleEntryId } from '../../core/model/entry/rule-id';
 import { getFirstNumber } from '../../core/model/entry/shared-versions';
 import { toSafeName } from '../../core/model/entry/untrusted-text';
-import { getShortName, getNewestSequence } from '../../core/reading/view/entry-view';
+import { getNewestSequence } from '../../core/reading/view/entry-view';
 import { IDENTIFIER_HELP } from '../common/entry-options';
 import { addCommand, printResult, type JsonFlag, pluralize, sanitizeLine } from '../common/output';
 import { explainUnsentNote, lookUpQuietly } from '../common/unsent-note';
@@ -184,7 +184,7 @@ async function runFlag(
   // Only an up-to-date copy of the hub's entry shows that there was no flag.
   const hadNoFlag = entry.flag === undefined && getNewestSequence(entry) !== undefined && !lookup.hasWarnings;
   const clearedLabel = hadNoFlag ? 'There was no flag to clear:' : 'Cleared the flag:';
-  const name = entry.label === undefined ? '' : ` (${getShortName(entry, checkout.project)})`;
+  const name = entry.label === undefined ? '' : ` (${await lookup.result.catalog.getShortId(entry)})`;
   const text = `${kind === 'none' ? clearedLabel : `Marked as ${kind}:`} ${sanitizeLine(entry.title)}${name}\n`;
   printResult(flags, io, 'flagged', { id, type, origin, flag: kind }, text);
   await reportMentions(checkout, [{ content: reason, type, origin }], io);

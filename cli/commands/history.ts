@@ -60,10 +60,20 @@ async function nameReferences(version: VersionChange, entry: EntryView, catalog:
   return { ...version, removed: await nameLines(version.removed), added: await nameLines(version.added) };
 }
 
-const formatRelated = (label: string, entries: readonly RelatedEntry[]): string =>
-  entries
-    .map((entry) => `${label} ${formatEntryName(entry)} from ${entry.project}: ${toPlainTitle(entry.title)}\n`)
-    .join('');
+async function formatRelated(
+  verb: string,
+  entries: readonly RelatedEntry[],
+  catalog: Catalog,
+  io: ProgramIo,
+): Promise<string> {
+  let text = '';
+  for (const entry of io.stdoutIsTty ? await catalog.withUsableRelatives(entries) : entries) {
+    const isQualified = io.stdoutIsTty && entry.label !== undefined && entry.project !== catalog.project;
+    const name = isQualified ? `${entry.project}/${entry.label}` : `${formatEntryName(entry)} from ${entry.project}`;
+    text += `${verb} ${name}: ${toPlainTitle(entry.title)}\n`;
+  }
+  return text;
+}
 
 async function runHistory(reference: string, options: JsonFlag, { io }: CommandContext): Promise<void> {
   const { entry, catalog } = await resolveEntryOrLink(reference, { io });
@@ -89,7 +99,8 @@ async function runHistory(reference: string, options: JsonFlag, { io }: CommandC
   const sections = [
     formatRow([[heading.join(' · '), 'dim']], style) + formatRow([[`  ${toPlainTitle(title)}`, 'bold']], style),
     versions.map((version) => formatChange(version, shown.type, io)).join(''),
-    formatRelated('Replaces', history.replaces) + formatRelated('Replaced by', history.replaced_by),
+    (await formatRelated('Replaces', history.replaces, catalog, io)) +
+      (await formatRelated('Replaced by', history.replaced_by, catalog, io)),
   ];
   const json = { origin, type: shown.type, title, ...pickLifecycleFields(fields), ...history };
   printResult(options, io, 'history', json, sections.filter((section) => section !== '').join('\n'));

@@ -82,9 +82,9 @@ export async function findOwnId(
   // Only `delete` refuses a loose match, such as the start of an ID. The other commands show what they have found, and
   // can be undone.
   if (identity?.isLoose !== true || command !== 'delete') return identity?.id;
-  const { id, title } = await checkout.findItemToEdit(identity.id);
-  const problem = `"${sanitizeLine(reference)}" is only the start of the ID of "${sanitizeTitle(title)}".`;
-  throw new HubError('usage', problem, { advice: `To delete it: ctx delete ${id}` });
+  const item = await checkout.findItemToEdit(identity.id);
+  const problem = `"${sanitizeLine(reference)}" is only the start of the ID of "${sanitizeTitle(item.title)}".`;
+  throw new HubError('usage', problem, { advice: `To delete it: ctx delete ${checkout.getArgument(item)}` });
 }
 
 /**

@@ -5,7 +5,6 @@ import { HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { shellCommand } from '../../core/base/shell-quote';
 import { createPrompter } from '../../core/machine/terminal/prompts';
-import { getShortName } from '../../core/reading/view/entry-view';
 import { editText, writeDraftFile } from '../common/draft-file';
 import { IDENTIFIER_HELP } from '../common/entry-options';
 import { openCommandCheckout } from '../common/open-checkout';
@@ -73,7 +72,7 @@ async function runReply(reference: string, words: readonly string[], flags: Repl
 
   const { id, type, origin = catalog.project, number } = entry;
   const action = isRepeated ? 'You have already sent this reply to' : 'Replied to';
-  const summary = `${action} ${sanitizeLine(getShortName(entry, catalog.project))}: ${sanitizeTitle(entry.title)}\n`;
+  const summary = `${action} ${sanitizeLine(await catalog.getShortId(entry))}: ${sanitizeTitle(entry.title)}\n`;
   printResult(flags, io, 'replied', { id, type, origin, number, sequence, repeated: isRepeated }, summary);
   await reportMentions(checkout, [{ content: text, type, origin }], io);
 }

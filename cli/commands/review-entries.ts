@@ -183,13 +183,17 @@ async function listTerminalIds(
 function listUnmergedAnswers(
   { entry, about, hasBranch }: ReviewFinding<EntryView>,
   ownDrafts: readonly OwnDraft[],
+  io: ProgramIo,
 ): string[] {
   if (entry.share_state !== 'unmerged' || about !== undefined) return [];
   const { id, number, newer_version: newerVersion } = entry;
   const abandonedDrafts = ownDrafts.filter((draft) => draft.number === number && looksAbandoned(draft));
   if (abandonedDrafts.length > 0) return abandonedDrafts.map(formatWithdrawAnswer);
   if (hasBranch === true) return [];
-  return formatUnmergedAnswers({ id: getRuleEntryId(id) ?? id, number, isInFile: newerVersion !== undefined });
+  return formatUnmergedAnswers(
+    { id: getRuleEntryId(id) ?? id, number, isInFile: newerVersion !== undefined },
+    chooseWording(io),
+  );
 }
 
 async function printDecisions(
@@ -207,11 +211,12 @@ async function printDecisions(
   io.stdout(`${isDiff ? 'Decisions about this change:' : citedHeading}\n`);
 
   for (const [index, { entry, links }] of shownDecisions.entries()) {
+    const named = io.stdoutIsTty ? await catalog.withUsableLabels(entry) : entry;
     const state = io.stdoutIsTty ? getStateLabel(entry) : entry.stage;
     const label = entry.stage === 'obsolete' && isDiff ? `[${state ?? ''}] ` : '';
     const lines = [
       `${shortIds[index] ?? entry.label ?? entry.id}  ${label}${toTitleLine(entry.title)}`,
-      ...getWarnings(entry, wording).map(formatWarning),
+      ...getWarnings(named, wording).map(formatWarning),
       entry.stage === 'obsolete' ? '' : extractSummary(entry.content),
       describeChangeLinks(links),
     ];
@@ -266,7 +271,7 @@ async function printFindings(review: Review, limit: number, flags: JsonFlag, con
       `${shortIds[index] ?? pipedId}  ${entry.kind}  ${originLabel}${sanitizeLine(entry.title)}\n    ${formatLocation(entry, context)}\n`,
     );
     for (const reason of reasons) if (reason !== '') io.stdout(`    ${sanitizeLine(reason)}\n`);
-    for (const line of listUnmergedAnswers(finding, ownDrafts)) io.stdout(`    ${line}\n`);
+    for (const line of listUnmergedAnswers(finding, ownDrafts, io)) io.stdout(`    ${line}\n`);
     if (entry.flag !== undefined && about === undefined) {
       const name = await findCommandName(catalog, entry);
       for (const line of formatFlagAnswers(entry.kind, name, entry.record)) io.stdout(`    ${line}\n`);

@@ -180,7 +180,12 @@ export async function formatResults(
     const { stdoutRows = 0 } = io;
     const height = stdoutRows === 0 ? TERMINAL_ROWS : Math.min(stdoutRows, TERMINAL_ROWS);
     const screenRows = query.limit === undefined ? height : Infinity;
-    return formatForTerminal(results, await catalog.listShortIds(entries), style, screenRows);
+    const namedResults: Result[] = [];
+    for (const result of results) {
+      if (isGuideHit(result)) namedResults.push(result);
+      else namedResults.push({ ...result, entry: await catalog.withUsableLabels(result.entry) });
+    }
+    return formatForTerminal(namedResults, await catalog.listShortIds(entries), style, screenRows);
   }
 
   const rows = await formatEntryRows(catalog, entries, query, io);

@@ -28,7 +28,7 @@ import { getStateLabel } from '../../core/model/entry/stage';
 import { isDocument, listCredits } from '../../core/model/entry/stage-notes';
 import { formatAuthor, toPlainTitle } from '../../core/model/entry/untrusted-text';
 import { parseRecordContent } from '../../core/model/fields/record-content';
-import { type EntryView, getEntryNumber, getShortName } from '../../core/reading/view/entry-view';
+import { type EntryView, getEntryNumber } from '../../core/reading/view/entry-view';
 import { findCommandName, loadCommandNames } from '../common/command-names';
 import { describeOmittedInShow } from '../common/flag-report';
 import { breakLines, toWrittenLines } from '../common/note-lines';
@@ -217,8 +217,8 @@ export async function showGuideInTerminal(guide: GuideView, details: GuideDetail
 }
 
 /** Leaves out the ID of an entry that has a number. A record's ID is only a hash of its path. */
-function formatFooterName(entry: EntryView, project: string): string | undefined {
-  if (isDocument(entry)) return getShortName(entry, project);
+async function formatFooterName(entry: EntryView, catalog: Catalog): Promise<string | undefined> {
+  if (isDocument(entry)) return catalog.getShortId(entry);
   return getEntryNumber(entry) === undefined ? `ID ${entry.id}` : undefined;
 }
 
@@ -244,14 +244,15 @@ export async function showInTerminal(
   const linkLines = await renderLinks(targets, otherProject, catalog, io);
   const footer = joinDetails([
     source !== 'hub' ? `${path.relative(io.cwd, file)}:${line}` : undefined,
-    formatFooterName(entry, catalog.project),
+    await formatFooterName(entry, catalog),
     number !== undefined && `Link: ctx show ${commandName} --link`,
   ]);
 
   const blocks: string[][] = [];
   if (olderVersion !== undefined)
     blocks.push(render(olderVersion, ['This is an earlier version. The current one follows.']));
-  blocks.push(render(entry, getWarnings(entry).map(formatWarning)));
+  const named = await catalog.withUsableLabels(entry);
+  blocks.push(render(entry, getWarnings(named).map(formatWarning)));
   // A rule is shown from the hub, so it is the newer version itself.
   if (source !== 'hub' && newerVersion?.content !== undefined) {
     const header = joinDetails(['Newer version', formatAuthor(newerVersion.client ?? '')]);

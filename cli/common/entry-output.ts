@@ -13,6 +13,7 @@ import { chooseWording, WORDING } from '../../core/model/entry/wording';
 import { getStaleNote } from '../../core/model/fields/parse';
 import type { EntryQuery } from '../../core/reading/view/entry-query';
 import { type EntryView, getOriginBeside } from '../../core/reading/view/entry-view';
+import { withPrintableLabels } from './command-names';
 import { pluralize, sanitizeLine } from './output';
 import { formatRow, getTerminalStyle, type RowPart } from './terminal-style';
 
@@ -77,7 +78,7 @@ export async function formatEntryRows(
 ): Promise<string[]> {
   const ids = io.stdoutIsTty ? await catalog.listShortIds(entries) : catalog.listPipedIds(entries);
   const showsType = types === undefined && !entries.every(isDocument);
-  return formatEntryLines(entries, showsType, io, ids);
+  return formatEntryLines(await withPrintableLabels(entries, catalog, io), showsType, io, ids);
 }
 
 /** Suggests what to try when no entries of a project match: its guides if it has any, or else checking its name. */

@@ -2,7 +2,6 @@
 
 import type { Catalog, OpenFlag } from '../../core/client/catalog/catalog';
 import type { EntryKind } from '../../core/model/entry/entry-kind';
-import { formatEntryName } from '../../core/model/entry/entry-name';
 import { describeOmittedNotes, formatUndatedNote } from '../../core/model/entry/notes';
 import { toSingleLine, toTitleLine } from '../../core/model/entry/untrusted-text';
 import { findCommandName } from './command-names';
@@ -37,13 +36,12 @@ export async function formatOpenFlags(
 ): Promise<string[]> {
   const lines: string[] = [];
   for (const entry of flags.slice(0, MAX_LISTED_FLAGS)) {
-    const { number, origin, kind, label, title, notes, omitted, record } = entry;
+    const { origin, kind, title, notes, omitted, record } = entry;
     const isInThisProject = origin === catalog.project;
+    const name = await catalog.getShortId(entry);
     const answers = formatFlagAnswers(kind, await findCommandName(catalog, entry), record);
 
-    lines.push(
-      `  ${formatEntryName({ label, number })}  ${kind}  ${isInThisProject ? '' : `${origin}  `}${toTitleLine(title)}`,
-    );
+    lines.push(`  ${name}  ${kind}  ${isInThisProject ? '' : `${origin}  `}${toTitleLine(title)}`);
     if (omitted !== 0) lines.push(`    ${describeOmittedNotes(omitted)}`);
     for (const note of notes) lines.push(...wrapBelowRow(formatUndatedNote(note), style));
     for (const answer of answers) lines.push(`    ${answer}${isInThisProject ? '' : ` (in ${origin})`}`);

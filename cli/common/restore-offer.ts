@@ -25,16 +25,19 @@ export async function offerToRestore(
   const titles = replacedEntries.map(({ entry }) => `"${sanitizeTitle(entry.title)}"`);
   const question = `It replaced ${titles.join(' and ')}. Make ${titles.length === 1 ? 'that' : 'those'} current again?`;
   if ((await prompter?.confirm(question)) !== true) {
-    for (const [index, { id }] of replacedEntries.entries())
+    for (const [index, { id }] of replacedEntries.entries()) {
+      const name = checkout.getArgument(await checkout.findItemToEdit(id));
       io.stderr(
-        `${titles[index]} is still marked as replaced. To restore it: ${shellCommand`ctx review confirm ${id}`}\n`,
+        `${titles[index]} is still marked as replaced. To restore it: ${shellCommand`ctx review confirm ${name}`}\n`,
       );
+    }
     return replacedEntries.map(({ id }) => id);
   }
 
-  for (const { id, title, unshared } of await checkout.restore(replacementIds, !shouldShare))
-    io.stdout(
-      `Current again: ${sanitizeTitle(title)}${unshared ? ` (to share it: ${shellCommand`ctx share --id ${id}`})` : ''}\n`,
-    );
+  for (const { id, title, unshared } of await checkout.restore(replacementIds, !shouldShare)) {
+    const name = checkout.getArgument(await checkout.findItemToEdit(id));
+    const advice = unshared ? ` (to share it: ${shellCommand`ctx share --id ${name}`})` : '';
+    io.stdout(`Current again: ${sanitizeTitle(title)}${advice}\n`);
+  }
   return [];
 }

@@ -2,6 +2,8 @@
 
 import { shellCommand } from '../../core/base/shell-quote';
 import type { OwnDraft } from '../../core/client/operations/checkout';
+import { isRuleEntryId } from '../../core/model/entry/rule-id';
+import type { Wording } from '../../core/model/entry/wording';
 import { sanitizeLine } from './output';
 
 export const looksAbandoned = ({ isReworded, withdrawn, abandoned, expired }: OwnDraft): boolean =>
@@ -19,10 +21,11 @@ interface UnmergedEntry {
   readonly isInFile: boolean;
 }
 
-export function formatUnmergedAnswers({ id, number, isInFile }: UnmergedEntry): string[] {
+export function formatUnmergedAnswers({ id, number, isInFile }: UnmergedEntry, wording: Wording): string[] {
   if (isInFile) {
+    const name = wording.suggestsNumbers && !isRuleEntryId(id) ? (number ?? id) : id;
     return [
-      shellCommand`To undo the change for all readers: ctx share --id ${id} --replace`,
+      shellCommand`To undo the change for all readers: ctx share --id ${name} --replace`,
       'To keep it: merge its branch, or make the same change here',
     ];
   }

@@ -19,14 +19,13 @@ import { getEntryKind } from '../../../core/model/entry/entry-kind';
 import { formatEntryName } from '../../../core/model/entry/entry-name';
 import { getShareNote } from '../../../core/model/entry/share-notes';
 import type { RevertedText } from '../../../core/model/entry/share-state';
-import { getFirstNumber, isOwnRetraction } from '../../../core/model/entry/shared-versions';
+import { getFirstNumber, getItemArgument, isOwnRetraction } from '../../../core/model/entry/shared-versions';
 import { formatBranchSuffix, formatDraftState } from '../../../core/model/entry/stage-notes';
 import { findFinishedState, getDeclaredStage, isSuperseded } from '../../../core/model/entry/status';
 import type { Wording } from '../../../core/model/entry/wording';
 import { getStaleNote } from '../../../core/model/fields/parse';
 import { parseRecordContent } from '../../../core/model/fields/record-content';
 import { toNewerVersionJson } from '../../../core/reading/view/entry-json';
-import { formatItemArgument } from '../../common/command-names';
 import { pluralize, sanitizeLine } from '../../common/output';
 import { formatUnmergedAnswers, formatWithdrawAnswer, looksAbandoned } from '../../common/unmerged-answers';
 
@@ -34,7 +33,7 @@ import { formatUnmergedAnswers, formatWithdrawAnswer, looksAbandoned } from '../
 const SHORT_ID_LENGTH = 13;
 const MAX_LISTED_ENTRIES = 10;
 
-type ListedEntry = Pick<ProjectItem, 'id' | 'type'> & {
+type ListedEntry = Pick<ProjectItem, 'id' | 'type' | 'record' | 'hasAmbiguousLabel'> & {
   /** Left out of a row that is about a retraction. */
   readonly title: string | undefined;
   /** Shown in place of the ID. By default, it is that of the first of the versions. */
@@ -63,10 +62,12 @@ export function formatEntryState(
 
 /** Lists an entry with the status that sharing would give it. */
 export const toEditRow = (
-  { id, type, title, content, versions, declaredStage }: ProjectItem,
+  { id, type, title, content, versions, declaredStage, record, hasAmbiguousLabel }: ProjectItem,
   wording: Wording,
 ): ListedEntry => ({
   id,
+  record,
+  hasAmbiguousLabel,
   versions,
   type,
   title,
@@ -77,9 +78,13 @@ export const toEditRow = (
   },
 });
 
-/** Names an entry by its ADR label, its number or the start of its ID, whichever it has first. */
-function formatRowName({ id, content = '', versions = [], number = getFirstNumber(versions) }: ListedEntry): string {
-  const name = formatEntryName({ label: parseRecordContent(content)?.label, number });
+/** Names an entry by its ADR label, its number, its ADR's path or the start of its ID, whichever it has first. */
+function formatRowName(entry: ListedEntry): string {
+  const { id, content = '', versions = [], number = getFirstNumber(versions) } = entry;
+  const name =
+    entry.hasAmbiguousLabel === true
+      ? formatEntryName({ number }, entry.record?.path)
+      : formatEntryName({ label: parseRecordContent(content)?.label, number });
   return name === '' ? id.slice(0, SHORT_ID_LENGTH) : name.padEnd(SHORT_ID_LENGTH);
 }
 
@@ -106,7 +111,7 @@ export const formatHeading = (title: string, command: string): string => `${titl
 
 /** Names the only entry of a section, so that the command can be pasted as it is. */
 const formatId = ([item, otherItem]: readonly ProjectItem[], wording: Wording): string =>
-  item === undefined || otherItem !== undefined ? '<id>' : formatItemArgument(item, wording);
+  item === undefined || otherItem !== undefined ? '<id>' : getItemArgument(item, wording);
 
 function withNewerVersion(item: ProjectItem, wording: Wording): ListedEntry {
   const { type, state, newerVersion } = item;
@@ -139,7 +144,7 @@ function withLeftOutSections(item: ProjectItem): ListedEntry | [] {
 function withUnmergedAdvice(item: ProjectItem, wording: Wording): ListedEntry {
   const { details = [] } = withNewerVersion(item, wording);
   const entry = { id: item.id, number: getFirstNumber(item.versions), isInFile: item.content !== undefined };
-  const answers = formatUnmergedAnswers(entry);
+  const answers = formatUnmergedAnswers(entry, wording);
   const warnings = item.hasUnsharedEdit ? ['"ctx share --changed" also undoes it.'] : [];
   return { ...item, details: [...details, ...answers, ...warnings] };
 }

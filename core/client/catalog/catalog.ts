@@ -37,12 +37,9 @@ import { findShortIds } from '../../machine/lookup/agent-ids';
 import { type LookupPolicy, type FoundEntry, lookUpEntries } from '../../machine/lookup/find-entry';
 import { type StoredEntry, entryKey } from '../../model/entry/entry';
 import { ENTRY_TYPES, type EntryType } from '../../model/entry/entry-types';
-import {
-  type Conversation,
-  NO_CONVERSATION,
-  type Note,
-} from '../../model/entry/notes';
+import { type Conversation, NO_CONVERSATION, type Note } from '../../model/entry/notes';
 import type { ArrivedEntry } from '../../model/entry/read-mark';
+import type { RelatedEntry } from '../../model/entry/stage';
 import { isDocument } from '../../model/entry/stage-notes';
 import type { Recipient } from '../../model/lifecycle/audience';
 import type { VersionName, Lifecycle } from '../../model/lifecycle/lifecycle';
@@ -75,14 +72,7 @@ import { type AnswerOptions, answerQuery } from './answer-query';
 import { CatalogSource, type CatalogOptions } from './catalog-source';
 import type { CheckoutGuides } from './checkout-guides';
 import { type SearchOptions, searchEntries, type Candidates, findCandidates } from './entry-search';
-import {
-  type FeedQuery,
-  type Feed,
-  scanFeed,
-  listStoredSequences,
-  loadFeed,
-  loadSharedEntries,
-} from './feed';
+import { type FeedQuery, type Feed, scanFeed, listStoredSequences, loadFeed, loadSharedEntries } from './feed';
 import { markForgotten } from './forgotten-proposals';
 import { listMirroredGuides, readHubGuide } from './hub-guides';
 import { type Listing, sortInFileOrder, listEntries } from './list-entries';
@@ -91,7 +81,7 @@ import { type ProjectContents, loadProjectContents, type Category } from './proj
 import type { QueryAccess } from './query-access';
 import { loadRelatedEntries, type RelatedEntries } from './related-entries';
 import type { RuleMode } from './rule-entries';
-import { listPipedIds, listShortIds } from './short-ids';
+import { type FindNamed, listPipedIds, listShortIds, withUsableLabel, withUsableLabels } from './short-ids';
 import { listSequences } from './snapshot';
 
 export type { OpenFlag };
@@ -104,7 +94,10 @@ const dropRepeats = (entries: readonly ReceivedView[]): ReceivedView[] => [
 /** Counts the open flags of another of the user's projects, whose folder may be gone. */
 export async function countOpenFlags(connection: Connection, env: Env): Promise<number> {
   const { entries } = createProjectCache(env, connection, () => undefined);
-  return (await entries.read((sql) => listOpenFlags(new EntryReader(sql), connection.project, connection.client).length)) ?? 0;
+  return (
+    (await entries.read((sql) => listOpenFlags(new EntryReader(sql), connection.project, connection.client).length)) ??
+    0
+  );
 }
 
 export class Catalog {
@@ -219,8 +212,29 @@ export class Catalog {
 
   /** Chooses the shortest identifier of each entry, for a person to read and type. */
   listShortIds(entries: readonly EntryView[]): Promise<string[]> {
-    return listShortIds(this.project, entries, (prefixes) => this.findAll(prefixes));
+    return listShortIds(this.project, entries, (prefixes) => this.findAll(prefixes), this.findNamed);
   }
+
+  /** Like {@link listShortIds}, for one entry. */
+  async getShortId(entry: EntryView): Promise<string> {
+    const [shortId = entry.id] = await this.listShortIds([entry]);
+    return shortId;
+  }
+
+  /** Prepares an entry for people, so that each name of its replacement, or of what it replaces, opens that entry. */
+  withUsableLabels<E extends EntryView>(entry: E): Promise<E> {
+    return withUsableLabels(entry, this.project, this.findNamed);
+  }
+
+  /** Like {@link withUsableLabels}, for the relatives in a history. */
+  withUsableRelatives(relatives: readonly RelatedEntry[]): Promise<RelatedEntry[]> {
+    return Promise.all(relatives.map((relative) => withUsableLabel(relative, this.project, this.findNamed)));
+  }
+
+  private readonly findNamed: FindNamed = async (name) => {
+    const [found] = await lookUpEntries(toEntrySource(this.source), [name], {}).catch(onHubError(() => []));
+    return found?.entry;
+  };
 
   /** Like {@link listShortIds}, for a script, which gets whole IDs. */
   listPipedIds(entries: readonly EntryView[]): string[] {

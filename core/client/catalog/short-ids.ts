@@ -1,8 +1,9 @@
-/** Chooses the shortest identifier for each entry of a list. */
+/** Chooses what people call each entry of a list. Every such name must open that entry when it is typed. */
 
 import { groupBy } from '../../base/group-by';
 import { formatEntryName } from '../../model/entry/entry-name';
 import { getRuleKey } from '../../model/entry/rule-id';
+import type { RelatedEntry } from '../../model/entry/stage';
 import { isDocument } from '../../model/entry/stage-notes';
 import { type EntryView, getEntryNumber, getShortName } from '../../reading/view/entry-view';
 
@@ -33,6 +34,63 @@ function nameRecords(project: string, entries: readonly EntryView[]): ReadonlyMa
   );
 }
 
+/** Finds what a name means to the commands. An ambiguous name means nothing. */
+export type FindNamed = (name: string) => Promise<EntryView | undefined>;
+
+/** A checkout's file and the hub's version of it have the same number, but may have different IDs. */
+async function opensEntry(name: string, numberOrId: number | string, findNamed: FindNamed): Promise<boolean> {
+  const found = await findNamed(name);
+  return found !== undefined && (getEntryNumber(found) ?? found.id) === numberOrId;
+}
+
+/** Like {@link nameRecords}, but also avoids a label that a record outside the list has, such as one of another series. */
+async function nameRecordsSafely(project: string, entries: readonly EntryView[], findNamed: FindNamed) {
+  const names = new Map(nameRecords(project, entries));
+  for (const [entry, name] of names) {
+    const fallback = getShortName({ ...entry, label: undefined }, project);
+    if (name === fallback) continue;
+    if (!(await opensEntry(name, getEntryNumber(entry) ?? entry.id, findNamed))) names.set(entry, fallback);
+  }
+  return names;
+}
+
+/** What an entry's view says about another entry. */
+export interface Relative extends Pick<RelatedEntry, 'label' | 'number'> {
+  readonly project?: string;
+}
+
+/**
+ * Drops a label that wouldn't open the relative, which then goes by its number.
+ * @param origin its project, if it doesn't say
+ */
+export async function withUsableLabel<R extends Relative>(
+  relative: R,
+  origin: string,
+  findNamed: FindNamed,
+): Promise<R> {
+  const { label, number, project = origin } = relative;
+  if (label === undefined || number === undefined) return relative;
+  const isUsable = await opensEntry(`${project}/${label}`, number, findNamed);
+  return isUsable ? relative : { ...relative, label: undefined };
+}
+
+/** Applies {@link withUsableLabel} to all that an entry replaces, or is replaced by. */
+export async function withUsableLabels<E extends EntryView>(
+  entry: E,
+  project: string,
+  findNamed: FindNamed,
+): Promise<E> {
+  const check = <R extends Relative>(relative: R): Promise<R> =>
+    withUsableLabel(relative, entry.origin ?? project, findNamed);
+  return {
+    ...entry,
+    successor: entry.successor && (await check(entry.successor)),
+    retired_by: entry.retired_by && (await check(entry.retired_by)),
+    conflicts_with: entry.conflicts_with && (await check(entry.conflicts_with)),
+    predecessors: await Promise.all(entry.predecessors.map(check)),
+  };
+}
+
 /**
  * Lists whole IDs, because scripts may look for one that they have chosen or stored. A record gets its name instead,
  * because its ID is only a hash of its path.
@@ -50,8 +108,9 @@ export async function listShortIds(
   project: string,
   entries: readonly EntryView[],
   findAll: (prefixes: readonly string[]) => Promise<readonly EntryView[]>,
+  findNamed: FindNamed,
 ): Promise<string[]> {
-  const recordNames = nameRecords(project, entries);
+  const recordNames = await nameRecordsSafely(project, entries, findNamed);
   const unnumberedEntries = entries.filter(
     (entry) => !recordNames.has(entry) && getEntryNumber(entry) === undefined && entry.kind !== 'rule',
   );

@@ -258,6 +258,11 @@ export class Checkout {
     return selectSuperseded(entries, replacementIds);
   }
 
+  /** Names an item in a suggested command. */
+  getArgument(item: Pick<ProjectItem, 'id' | 'versions'>): string {
+    return this.loaded.getArgument(item);
+  }
+
   /** Reads the project as it is after the last change. */
   get catalog(): Catalog {
     return this.loaded.getCatalog();

@@ -7,6 +7,8 @@ import type { Env } from '../../machine/files/platform';
 import { rememberAnswers } from '../../machine/git/answers';
 import { getTitle } from '../../model/entry/entry';
 import { getRuleEntryId, getRuleKey } from '../../model/entry/rule-id';
+import { getItemArgument } from '../../model/entry/shared-versions';
+import type { Wording } from '../../model/entry/wording';
 import { getSourcePath } from '../../model/fields/parse';
 import type { EntryReference } from '../../model/lifecycle/references';
 import { getTextForms } from '../../stored-forms/shares/legacy-text';
@@ -33,6 +35,8 @@ export interface CheckoutOptions {
   /** The program that makes the changes, which is recorded with each version. */
   readonly tool: 'ctx' | 'mcp' | 'vscode';
   readonly signal?: AbortSignal | undefined;
+  /** Decides how advice names an entry. The default is its ID. */
+  readonly wording?: Wording | undefined;
   /** Receives warnings for the user. */
   readonly onNotice?: ((message: string) => void) | undefined;
   /** Receives each of a change's `sourceNotes`. */
@@ -293,6 +297,11 @@ export class LoadedProject {
   async addTitle(reference: EntryReference): Promise<EntryReference> {
     const item = reference.origin === undefined ? await this.findItem(reference.id) : undefined;
     return item?.location === undefined || item.state === 'retracted' ? reference : { ...reference, title: item.title };
+  }
+
+  /** Names an item in a suggested command. */
+  getArgument(item: Pick<ProjectItem, 'id' | 'versions'>): string {
+    return getItemArgument(item, this.options.wording);
   }
 
   /** @throws HubError `bad_data` if the project neither has it nor has shared it */

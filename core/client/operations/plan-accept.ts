@@ -153,7 +153,7 @@ async function planDraft(loaded: LoadedProject, item: ProjectItem, draft: Shared
     return status === 'proposed' ? setField(draft.content, 'status', getAcceptedStatus(item)) : draft.content;
   });
   if (step?.version === undefined) return [];
-  assertStatus(item.id, step.version.content, 'current');
+  assertStatus(loaded.getArgument(item), step.version.content, 'current');
 
   const ids = [item.id, ...item.versions.map(({ id }) => id)];
   const steps = [step];
@@ -252,7 +252,7 @@ async function planEntrySteps(
   assertNoRefusal(steps);
 
   const acceptStep = steps.find((step) => step.id === id);
-  if (acceptStep?.contents !== undefined) assertStatus(id, acceptStep.contents.after, 'current');
+  if (acceptStep?.contents !== undefined) assertStatus(loaded.getArgument(item), acceptStep.contents.after, 'current');
 
   // The retirements are sent only along with the accepted entry, unless readers already see that entry as current.
   const hasNothingToSend = acceptStep?.version === undefined && acceptStep?.held === undefined;
@@ -273,7 +273,9 @@ export async function planAcceptance(
   if (isRuleEntryId(id) && (await findDraft(loaded, item)) === undefined)
     throw new HubError('usage', 'A rule applies for as long as its file exists, so there is nothing to accept.');
   if (type === 'task')
-    throw new HubError('usage', `${name} is a task.`, { advice: `To reopen it: ctx task reopen ${id}` });
+    throw new HubError('usage', `${name} is a task.`, {
+      advice: `To reopen it: ctx task reopen ${loaded.getArgument(item)}`,
+    });
   if (item.record === undefined) await assertNotRecord(loaded, item, 'change status');
 
   // Accept a shared draft, unless the file itself says that the entry is proposed or obsolete.

@@ -110,11 +110,15 @@ export async function planDeletion(loaded: LoadedProject, { id }: Change<'delete
 }
 
 /** @throws HubError `id_conflict` if this machine lacks the newest version */
-async function requireNewestText(loaded: LoadedProject, { id, versions }: ProjectItem): Promise<string> {
-  const content = await loaded.getHistory().readNewestText(versions);
+async function requireNewestText(loaded: LoadedProject, item: ProjectItem): Promise<string> {
+  const content = await loaded.getHistory().readNewestText(item.versions);
   if (content !== undefined) return content;
   const advice = 'Run "ctx sync", then try again.';
-  throw new HubError('id_conflict', `This machine doesn't have the newest version of entry ${id}.`, { advice });
+  throw new HubError(
+    'id_conflict',
+    `This machine doesn't have the newest version of entry ${loaded.getArgument(item)}.`,
+    { advice },
+  );
 }
 
 /**
@@ -146,7 +150,7 @@ export async function planRetirement(loaded: LoadedProject, item: ProjectItem, s
   const content = isRuleEntryId(id)
     ? formatDeletedRuleEntry(id)
     : setStatusField(await requireNewestText(loaded, { ...item, versions: shownVersions }), status);
-  assertStatus(id, content, 'obsolete');
+  assertStatus(loaded.getArgument(item), content, 'obsolete');
 
   // Only a file can have a draft.
   const hasDraft = shownVersions.length < versions.length;

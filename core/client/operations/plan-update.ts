@@ -60,12 +60,12 @@ async function buildVerdictFields(
   const wasRetired = getField(content, 'status')?.startsWith('Retired on ') === true;
   if (wasRetired || hasLostReplacement(await loaded.readEntries(), content))
     return { ...fields, status: await findPreviousStatus(loaded.getFolder(), type, versions) };
-  throw createObsoleteError({ id, title });
+  throw createObsoleteError(loaded.getArgument({ id, versions }), title);
 }
 
-const createObsoleteError = ({ id, title }: Pick<ProjectItem, 'id' | 'title'>): HubError =>
+const createObsoleteError = (name: string, title: string): HubError =>
   new HubError('bad_data', `"${toSingleLine(title)}" is retired or replaced.`, {
-    advice: shellCommand`To make it current again, and retire what replaced it: ctx accept ${id}`,
+    advice: shellCommand`To make it current again, and retire what replaced it: ctx accept ${name}`,
   });
 
 /** Returns the ID of the unshared entry that a retirement would have to wait for. */
@@ -97,9 +97,9 @@ async function planInFile(
   const original = (await loaded.indexEntries()).get(item.id);
   if (original === undefined) throw new Error('expected an entry in a file');
   const { entry, source } = updateEntry(original, edit);
-  if (verdict?.kind === 'retire') assertStatus(item.id, entry.content, 'obsolete');
+  if (verdict?.kind === 'retire') assertStatus(loaded.getArgument(item), entry.content, 'obsolete');
   else if (verdict !== undefined && fields.status !== undefined)
-    assertStatus(item.id, entry.content, 'current', 'proposed');
+    assertStatus(loaded.getArgument(item), entry.content, 'current', 'proposed');
   const after = { id: getLocalId(entry, loaded.project), ...getTextForms(entry) };
   const isChanged = source.text !== original.source.text;
 
@@ -206,7 +206,8 @@ async function planInRecord(
     return planRecordRetirement(loaded, item, record, verdict);
   }
 
-  if (getDeclaredStage({ content: item.content ?? '' }) === 'obsolete') throw createObsoleteError(item);
+  if (getDeclaredStage({ content: item.content ?? '' }) === 'obsolete')
+    throw createObsoleteError(loaded.getArgument(item), item.title);
   const step = await planWithoutFile(loaded, item, verdict);
   const held = `An ADR has no date of confirmation, so ${toSingleLine(record.path, 300)} is unchanged.`;
   return step.clearsFlag === undefined ? { ...step, held } : step;

@@ -81,7 +81,7 @@ export async function planWithdrawal(
   const draft = entry && selectDraft(entry, listWithdrawable(entry, branch), getPersonName(client));
   if (entry === undefined || draft === undefined) {
     const place = branch === undefined ? '' : ` on ${formatBranch(branch)}`;
-    const advice = shellCommand`To see its versions: ctx history ${id}`;
+    const advice = shellCommand`To see its versions: ctx history ${loaded.getArgument(item)}`;
     throw new HubError('bad_data', `${name} has no draft to withdraw${place}.`, { advice });
   }
 

@@ -22,6 +22,7 @@ import { FOOTER_NOTICE } from '../../model/context-files/entry-bounds';
 import { hasHeadingEntries } from '../../model/context-files/parse';
 import type { PublishedEntry } from '../../model/entry/entry';
 import { addLinkFolder } from '../../model/entry/file-via';
+import type { Wording } from '../../model/entry/wording';
 import { markImport, markLateArrivals } from '../../model/lifecycle/imports';
 import { checkForSecrets } from '../../model/protocol/secret-scanner';
 import type { BatchOutcome, RejectedResult, SharedResult } from '../../model/sync/outbox-batches';
@@ -72,6 +73,7 @@ interface ShareOptions {
   readonly timeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly onNotice?: ((message: string) => void) | undefined;
+  readonly wording?: Wording | undefined;
   readonly bulk?: BulkOptions | undefined;
   /** The folder that each entry's relative links start from, by entry ID. See `findLinkFolder`. */
   readonly linkFolders?: ReadonlyMap<string, string>;
@@ -124,7 +126,7 @@ export async function queueAndSend(
 ): Promise<ShareResult> {
   const { env, onNotice, askGit = askAfresh } = options;
   const folder = { ...ensureHubFolder(projectPaths(projectDir), env), askGit };
-  const outbox = new Outbox(folder, { onNotice });
+  const outbox = new Outbox(folder, { onNotice, wording: options.wording });
 
   let versions = await addProvenance(folder, entries, options);
   if (options.isAfterFirstImport === true) versions = markLateArrivals(versions, new Date());

@@ -71,10 +71,11 @@ export async function sendSteps(
   }
 
   const outcomesByStep = new Map(sendingSteps.map((step, index) => [step, outcomes[index]]));
-  const finishedSteps = steps.map((step) => {
+  const finishedSteps: StepResult[] = [];
+  for (const step of steps) {
     const outcome = step.outcome ?? outcomesByStep.get(step);
-    return addOutcome(step, outcome, earlierVersions);
-  });
+    finishedSteps.push(await addOutcome(loaded, step, outcome, earlierVersions));
+  }
   // The steps that `decide` has refused never reached the outbox, so the totals lack them.
   const refusals = [];
   for (const { id, outcome } of steps) {
@@ -259,7 +260,12 @@ function describeEarlierRejections(
 }
 
 /** Adds the outcome to a step, with what a message needs to name its entry. */
-function addOutcome(step: StepResult, outcome: ShareOutcome | undefined, earlierVersions: VersionIndex): StepResult {
+async function addOutcome(
+  loaded: LoadedProject,
+  step: StepResult,
+  outcome: ShareOutcome | undefined,
+  earlierVersions: VersionIndex,
+): Promise<StepResult> {
   if (outcome === undefined) return { ...step, outcome };
   if (outcome.kind !== 'shared') {
     // Text that was queued has passed the scan for secrets, but rejected text may not have.
@@ -270,6 +276,8 @@ function addOutcome(step: StepResult, outcome: ShareOutcome | undefined, earlier
   const entryVersions = earlierVersions.get(step.base?.id ?? '');
   const number = getFirstNumber(entryVersions) ?? outcome.sequence;
   const label = step.version && describeRecord(step.version)?.label;
-  const namedOutcome = label === undefined ? { ...outcome, number } : { ...outcome, number, label };
-  return { ...step, outcome: namedOutcome };
+  if (label === undefined) return { ...step, outcome: { ...outcome, number } };
+  const avoidsLabel =
+    loaded.options.wording?.suggestsNumbers === true && (await loaded.readRecords()).isAmbiguous(label);
+  return { ...step, outcome: avoidsLabel ? { ...outcome, number } : { ...outcome, number, label } };
 }

@@ -169,14 +169,15 @@ async function isEditOfNewest(
   return base === 'newest';
 }
 
-async function describeConflict({ paths }: LoadedProject, { id, versions }: ProjectItem): Promise<Refusal> {
-  const name = isRuleEntryId(id) ? id : `entry ${id}`;
+async function describeConflict(loaded: LoadedProject, { id, versions }: ProjectItem): Promise<Refusal> {
+  const argument = loaded.getArgument({ id, versions });
+  const name = isRuleEntryId(id) ? id : `entry ${argument}`;
   const isFromOtherMachine = versions.at(-1)?.entry === undefined;
   const problem = isFromOtherMachine
     ? `Another machine has shared ${name} with different text, and your text isn't based on it.`
     : `A newer version of ${name} was shared from another branch or is in a stash, and your text isn't based on it.`;
-  const fetchCommand = await findFetchCommand(paths.root);
-  const advice = formatOverwriteAdvice(id, fetchCommand);
+  const fetchCommand = await findFetchCommand(loaded.paths.root);
+  const advice = formatOverwriteAdvice(argument, fetchCommand);
   return { code: 'id_conflict', problem: `${problem} Your text is saved locally but wasn't shared.`, advice };
 }
 
@@ -212,7 +213,7 @@ async function planRepeatingTextInEffect(loaded: LoadedProject, item: ItemWithTe
   const hasDraft = texts.dropEndedDrafts(item.versions).length > versions.length;
   const step = toSendingStep(item, version);
   if (!hasDraft) return step;
-  const command = shellCommand`ctx withdraw ${item.id}`;
+  const command = shellCommand`ctx withdraw ${loaded.getArgument(item)}`;
   const warning = `Readers already have this text, and still see a teammate's draft of ${quote(item)}. To withdraw that: ${command}`;
   return { ...step, warning };
 }
@@ -262,7 +263,7 @@ export async function planPartialChange(loaded: LoadedProject, change: PartialCh
  */
 async function guardPartialChange(loaded: LoadedProject, change: PartialChange, sendingStep: Step): Promise<Step> {
   const { item, fields } = change;
-  const { id, type, versions } = item;
+  const { type, versions } = item;
   const step = toStep(item);
   const newestText = await loaded.getHistory().readNewestText(versions, item);
   const comparesOnlyNewest = item.newerVersion?.merged === true && item.isMirrored !== true;
@@ -280,7 +281,7 @@ async function guardPartialChange(loaded: LoadedProject, change: PartialChange, 
   }
   if (!differsApartFrom(fields, item, sharedTexts)) return sendingStep;
 
-  const command = shellCommand`ctx share --id ${id}`;
+  const command = shellCommand`ctx share --id ${loaded.getArgument(item)}`;
   const version = newestText === undefined ? undefined : await applyToSharedText(loaded, change, newestText);
   if (version !== undefined) {
     const warning = `${quote(item)} has other edits that aren't shared. To share them: ${command}`;

@@ -25,6 +25,7 @@ import type { Mark, PublishedEntry } from '../../model/entry/entry';
 import { isMergeTool } from '../../model/entry/stage';
 import { getDeclaredStage } from '../../model/entry/status';
 import { buildVersionChains } from '../../model/entry/version-chains';
+import type { Wording } from '../../model/entry/wording';
 import { removeField } from '../../model/fields/edit';
 import { isDraft } from '../../model/lifecycle/lifecycle';
 import type { RejectedResult, SharedResult } from '../../model/sync/outbox-batches';
@@ -140,6 +141,8 @@ function dropOutdatedRejections(rejections: readonly Rejection[], ledger: Ledger
 }
 
 interface OutboxOptions {
+  /** Decides how advice names an entry. The default is its ID. */
+  readonly wording?: Wording | undefined;
   readonly onNotice?: ((message: string) => void) | undefined;
   readonly maxEntries?: number;
   readonly maxBytes?: number;

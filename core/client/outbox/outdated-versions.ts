@@ -13,6 +13,7 @@ import { DAY_MS } from '../../base/units';
 import { sha256Hex } from '../../machine/files/sha256';
 import { isEntryType, type PublishedEntry } from '../../model/entry/entry';
 import { type Salts, withSalt } from '../../model/entry/salts';
+import { getItemArgument } from '../../model/entry/shared-versions';
 import { buildVersionChains } from '../../model/entry/version-chains';
 import { isWithdrawal } from '../../model/lifecycle/draft-ends';
 import { isDraft } from '../../model/lifecycle/lifecycle';
@@ -145,8 +146,9 @@ export class OutdatedVersions {
         [edit, ...drafts],
         [rebased, ...drafts.map((draft) => rebaseVersion(draft, rebased.id, salts))],
       );
+      const name = outbox.options.wording?.suggestsNumbers === true ? original.sequence : original.id;
       outbox.options.onNotice?.(
-        `The hub already had the earlier text as #${original.sequence}, so your edit is a new version. To erase both: ctx retract ${original.id}`,
+        `The hub already had the earlier text as #${original.sequence}, so your edit is a new version. To erase both: ctx retract ${name}`,
       );
     }
   }
@@ -311,7 +313,11 @@ export class OutdatedVersions {
   private async resolveConflicts({ outdatedEntries, gaps }: VersionConflicts): Promise<RejectedResult[]> {
     // In a mirrored project, the outdated entries are drafts, which overwrite nothing.
     const overwritingEntries = this.session.hello.mirrored === true ? [] : outdatedEntries;
-    const rejections = overwritingEntries.map(({ entry, rootId }) => createRejection(entry, rootId));
+    const versions = overwritingEntries.length === 0 ? undefined : await readVersions(this.outbox.folder);
+    const rejections = overwritingEntries.map(({ entry, rootId }) => {
+      const name = getItemArgument({ id: rootId, versions: versions?.get(rootId) }, this.outbox.options.wording);
+      return createRejection(entry, name);
+    });
     for (const { entries, newerVersion } of gaps) {
       // Only the author may approve sharing a secret, so don't resend another machine's text if it contains a secret.
       const hasSecret = findSecret(newerVersion.content) !== undefined;

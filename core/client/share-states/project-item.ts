@@ -57,6 +57,8 @@ export interface ProjectItem extends ItemFacts, LeftOutText {
   readonly draft?: string | undefined;
   /** Set for a decision record in the working tree, such as an ADR. */
   readonly record?: DecisionRecord | undefined;
+  /** Whether another of the project's records has the same label. */
+  readonly hasAmbiguousLabel?: boolean | undefined;
   /** The stage that an unshared entry's status declares, if the index has it. */
   readonly declaredStage?: DeclaredStage | undefined;
   /** Undefined if no file has the item. */

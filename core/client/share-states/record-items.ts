@@ -98,6 +98,7 @@ async function matchRenamedRecords<Entry extends KnownEntry>(
 export class RecordItems {
   private readonly chains = new Map<string, SharedChain>();
   private readonly recordsById = new Map<string, DecisionRecord>();
+  private readonly labelCounts = new Map<string | undefined, number>();
 
   private constructor(
     private readonly root: string,
@@ -105,6 +106,7 @@ export class RecordItems {
     matches: ReadonlyMap<DecisionRecord, SharedChain>,
   ) {
     for (const record of collection.records) {
+      this.labelCounts.set(record.label, (this.labelCounts.get(record.label) ?? 0) + 1);
       const id = deriveRecordId(record, sha256);
       const chain = matches.get(record);
       if (chain !== undefined) this.chains.set(id, chain);
@@ -132,6 +134,11 @@ export class RecordItems {
   /** @param id the ID that is derived from the record's location, or that of any of its versions */
   find(id: string): DecisionRecord | undefined {
     return this.recordsById.get(id);
+  }
+
+  /** Whether several records have a label, as in two series. Messages then avoid it, because commands may refuse it. */
+  isAmbiguous(label: string | undefined): boolean {
+    return label !== undefined && (this.labelCounts.get(label) ?? 0) > 1;
   }
 
   readonly getId = (location: RecordLocation): string =>
@@ -187,6 +194,7 @@ export class RecordItems {
       versions,
       record,
       ...(record.isPrivate === true && { privateFile: record.path }),
+      ...(this.isAmbiguous(record.label) && { hasAmbiguousLabel: true }),
       location,
       awaitedId,
     };

@@ -3,6 +3,9 @@
  * after a retraction. The ledger is the folder's list of the versions that the hub has.
  */
 
+import { isRuleEntryId } from './rule-id';
+import type { Wording } from './wording';
+
 /** A shared or queued version. A queued version has no sequence number yet. */
 interface LedgerVersion {
   readonly sequence?: number | undefined;
@@ -37,3 +40,17 @@ export const formatRetractionAdvice = (id: string, chain: readonly LedgerVersion
 /** Returns the number by which people know an entry, which is that of the first version that they can read. */
 export const getFirstNumber = (versions: readonly LedgerVersion[] = []): number | undefined =>
   versions.find(({ sequence = 0, redacted }) => sequence > 0 && redacted !== true)?.sequence;
+
+interface ItemName {
+  readonly id: string;
+  readonly versions: readonly LedgerVersion[] | undefined;
+}
+
+/**
+ * Names one of the project's own entries in a suggested command: by its number, if it has one and people
+ * will read it. A rule's ID is its name already.
+ */
+export function getItemArgument({ id, versions }: ItemName, wording: Wording | undefined): string {
+  const number = wording?.suggestsNumbers === true && !isRuleEntryId(id) ? getFirstNumber(versions) : undefined;
+  return String(number ?? id);
+}

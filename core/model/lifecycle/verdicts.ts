@@ -47,10 +47,10 @@ export function buildRetiredFields(today: string, reason = '', replacement?: Ent
  * Throws unless an edited text has one of the expected stages. A marker in its title or a second field can override the
  * status that was just set.
  */
-export function assertStatus(id: string, content: string, ...expected: readonly DeclaredStage[]): void {
+export function assertStatus(name: string, content: string, ...expected: readonly DeclaredStage[]): void {
   if (expected.includes(parseEntryText(content).getStage())) return;
   const claim = expected.includes('obsolete') ? 'still applies' : "doesn't apply";
   throw new HubError('bad_data', `The text of "${toSingleLine(getTitle(content))}" says elsewhere that it ${claim}.`, {
-    advice: shellCommand`To change that: ctx edit ${id}`,
+    advice: shellCommand`To change that: ctx edit ${name}`,
   });
 }

@@ -91,7 +91,11 @@ export interface EntryView extends FileEntry, LifecycleFields, ShareFields {
   /** The other projects that use their own replacement. The entry still applies in the project that owns it. */
   readonly replaced_for?: readonly ProjectReplacement[] | undefined;
   /** The shared entries whose place it has taken, each with the sequence number of its newest version. */
-  readonly predecessors: readonly { readonly number: number; readonly sequence: number; readonly label?: string }[];
+  readonly predecessors: readonly {
+    readonly number: number;
+    readonly sequence: number;
+    readonly label?: string | undefined;
+  }[];
   /** For a local entry, the sequence numbers of its shared versions, oldest first. */
   readonly shared_as?: readonly number[] | undefined;
 

@@ -1,0 +1,89 @@
+/** Every name that ctx prints for people is accepted by the commands, and means that entry. */
+
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { commit } from '../../../support/git';
+import { startHub } from '../../../support/hub-process';
+import { removeTempDirs } from '../../../support/processes';
+import { adr } from '../../../support/record-trees';
+import { story } from '../../../support/story';
+import { type Folder, joinTeam, startProject } from '../../../support/team';
+import { hasTerminal, onTerminal } from '../../../support/terminal';
+
+const RECORDS = {
+  'pay/docs/adr/0001-cents.md': adr('Count cents'),
+  'pay/docs/adr/0002-cards.md': adr('Take cards', 'Superseded by [ADR-3](0003-wires.md)'),
+  'pay/docs/adr/0003-wires.md': adr('Take wires', 'Accepted', '@bob, is that fine?'),
+  'pay/docs/adr/0004-refunds.md': adr('Refund daily'),
+  'ship/docs/adr/0001-boxes.md': adr('Use boxes'),
+  'ship/docs/adr/0002-vans.md': adr('Use vans'),
+  'ship/docs/adr/0003-rail.md': adr('Use rail'),
+};
+
+const NAME = /(?:\w+\/)?ADR-\d+|#\d+/;
+
+story('the names that ctx prints, where two series of ADRs share numbers (needs a terminal)', () => {
+  let ada: Folder;
+  let bob: Folder;
+
+  const findTitle = async (folder: Folder, name: string): Promise<string> =>
+    (await folder.json<{ entry: { title: string } }>('show', name)).entry.title;
+
+  /** Returns the name in the first line that has the text, after checking that it opens the entry. */
+  async function checkName(folder: Folder, output: string, text: string, title = text): Promise<string> {
+    const line = output.split('\n').find((candidate) => candidate.includes(text) && NAME.test(candidate));
+    const name = NAME.exec(line ?? '')?.[0] ?? assert.fail(`No name for "${text}" in:\n${output}`);
+    assert.equal(await findTitle(folder, name), title);
+    return name;
+  }
+
+  before(async function () {
+    if (!hasTerminal) this.skip();
+    const hub = await startHub();
+    ada = await startProject(await joinTeam(hub, 'ada'), 'shop');
+    bob = await startProject(await joinTeam(hub, 'bob'), 'web');
+    // A read waits only a second for the hub, which a busy machine can exceed.
+    for (const { env } of [ada, bob]) env['CTX_WAIT_SECONDS'] = '20';
+    for (const [file, text] of Object.entries(RECORDS)) {
+      fs.mkdirSync(path.dirname(path.join(ada.cwd, file)), { recursive: true });
+      fs.writeFileSync(path.join(ada.cwd, file), text);
+    }
+    commit(ada);
+    for (const file of Object.keys(RECORDS)) await ada.print('share', '--id', file);
+  });
+  after(removeTempDirs);
+
+  it('work in a search and a feed that list only one of the two', async () => {
+    const name = await checkName(bob, await bob.look('search', 'cents'), '· decision', 'Count cents');
+    await checkName(bob, await bob.print('reply', name, 'Why?'), 'Count cents');
+    await checkName(ada, await ada.look('feed'), 'Count cents');
+    await checkName(bob, await bob.print('flag', name, 'wrong', 'No.'), 'Count cents');
+    await checkName(ada, await ada.look('status'), 'Count cents');
+  });
+
+  it("work for an ADR's replacement", async () => {
+    const cards = 'shop/pay/docs/adr/0002-cards.md';
+    await checkName(bob, await bob.look('show', cards), 'Replaced by', 'Take wires');
+    await checkName(bob, await bob.look('history', cards), 'Replaced by', 'Take wires');
+  });
+
+  it('work for an edit that is listed, and then shared', async () => {
+    const file = 'ship/docs/adr/0002-vans.md';
+    fs.appendFileSync(path.join(ada.cwd, file), '\nElectric ones.\n');
+    await checkName(ada, await ada.look('status'), 'Use vans');
+    await checkName(ada, await ada.look('share', '--id', file), 'Shared as', 'Use vans');
+  });
+
+  it('are still the name of an ADR that no other has', async () => {
+    assert.equal(await checkName(bob, await bob.look('search', 'refund'), '· decision', 'Refund daily'), 'shop/ADR-4');
+  });
+
+  it("are numbers in an error's advice, and IDs in a pipe", async () => {
+    await ada.print('add', 'task', 'Paint the door', '--id', 'door', '--share');
+    const { stdout } = await onTerminal(['accept', 'door'], { cwd: ada.cwd, env: ada.env });
+    const number = /ctx task reopen (\d+)/.exec(stdout)?.[1] ?? assert.fail(stdout);
+    assert.equal(await findTitle(ada, number), 'Paint the door');
+    assert.match((await ada.run('accept', 'door')).stderr, /ctx task reopen door/);
+  });
+});
