@@ -23,6 +23,7 @@ export async function findCoveringHide(
   pendingHides?: ReadonlyMap<string, Hide>,
 ): Promise<Hide | undefined> {
   const { origin } = version;
+  const quarantined = await engine.readQuarantined?.();
   // Clients choose the IDs, so they can form a cycle.
   const ids = new Set([version.id]);
   for (const id of ids) {
@@ -37,7 +38,7 @@ export async function findCoveringHide(
       supersedes = line && parseLineTail(line).supersedes;
     }
     // So would a repair.
-    const lost = (await engine.readQuarantined?.())?.find((other) => entryKey(other) === key);
+    const lost = quarantined?.get(key)?.[0];
     if (lost !== undefined && (await engine.find(lost)) === undefined) supersedes ??= lost.supersedes;
     if (supersedes !== undefined) ids.add(supersedes);
   }

@@ -15,7 +15,7 @@ import type { ClientDirectory } from '../state/client-directory';
 import type { Command, CommandResult } from '../state/commands';
 import type { HubState } from '../state/hub-state';
 import type { LogReader } from '../store/log-reader';
-import type { VersionLink } from '../store/quarantined-versions';
+import type { VersionsByKey } from '../store/quarantined-versions';
 import type { Store } from '../store/store';
 
 export interface EngineStatus {
@@ -92,7 +92,7 @@ export interface LogEngine extends LogReader {
   /** Returns the sequence numbers that repairs have dropped. Absent if the entries aren't in the data directory. */
   readonly gaps?: () => readonly Gap[];
   /** Returns the versions that repairs have quarantined. Absent if the entries aren't in the data directory. */
-  readonly readQuarantined?: () => Promise<readonly VersionLink[]>;
+  readonly readQuarantined?: () => Promise<VersionsByKey>;
   /** Transfers leadership before shutdown, if another node can take over. */
   readonly handOver: () => Promise<unknown>;
   /** Rejects new commands with `going_away`, finishes in-flight commands and closes the store. */
@@ -106,6 +106,7 @@ export const createStoreAccessors = (store: Store, state: HubState) =>
     clients: state.directory,
     head: () => state.head,
     readAfter: (sequence, maxBytes) => store.readAfter(sequence, maxBytes),
+    readLines: (sequences) => store.readLines(sequences),
     isCorrupt: () => store.isCorrupt,
     readCorrupt: (sequence) => store.readCorrupt(sequence),
     hasCursor: (cursor) => store.hasCursor(cursor),

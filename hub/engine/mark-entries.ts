@@ -163,12 +163,9 @@ export const ANY_PROJECT = '*/';
 const ENTRY_NUMBER = /^#([1-9]\d{0,14})$/;
 
 async function findEntryBySequence({ engine, author }: MarkContext, origin: string | undefined, sequence: number) {
-  const lastSequence = Math.min(sequence, engine.head().sequence);
-  for await (const [line] of readPages(engine, { afterSequence: sequence - 1, lastSequence })) {
-    const entry = line && parseSelectedEntry(line, { origin });
-    if (entry !== undefined && isVisible(author, entry)) return entry;
-  }
-  return undefined;
+  const [line] = await engine.readLines([sequence]);
+  const entry = line && parseSelectedEntry(line, { origin });
+  return entry !== undefined && isVisible(author, entry) ? entry : undefined;
 }
 
 /** Finds the note that a selection such as `#42` refers to. Only operators can select notes. */

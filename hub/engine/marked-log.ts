@@ -22,6 +22,7 @@ export async function openMarkedLog(engine: LogEngine): Promise<MarkedLog> {
 
 /** Links the versions that the log may have lost to their neighbors, by entry key. Hides and the quarantine name them. */
 export async function linkLostVersions(log: MarkedLog): Promise<ReadonlyMap<string, readonly string[]>> {
-  const quarantined = (await log.engine.readQuarantined?.()) ?? [];
-  return linkVersions([...log.hiddenEntries.hides.values(), ...quarantined]);
+  const quarantined = await log.engine.readQuarantined?.();
+  const lostVersions = [...(quarantined?.values() ?? [])].flat();
+  return linkVersions([...log.hiddenEntries.hides.values(), ...lostVersions]);
 }

@@ -3,9 +3,7 @@
 import { HubError } from '../../core/base/errors';
 import { SerialQueue } from '../../core/base/serial-queue';
 import { isNoteKind } from '../../core/model/entry/entry';
-import { type LogLine, type LogReader, parseMark, readPages } from '../store/log-reader';
-
-const PAGE_BYTES = 64 * 1024;
+import { type LogLine, type LogReader, parseMark, readPages, streamLines } from '../store/log-reader';
 
 /** How many lines a project has. Both numbers only grow, so a mirror's pass can compare them to detect changes. */
 export interface LineCounts {
@@ -19,7 +17,7 @@ export class ProjectLines {
   private lastSequence = 0;
   private readonly scans = new SerialQueue();
 
-  constructor(private readonly log: Pick<LogReader, 'head' | 'readAfter'>) {}
+  constructor(private readonly log: Pick<LogReader, 'head' | 'readAfter' | 'readLines'>) {}
 
   async count(project: string): Promise<LineCounts> {
     await this.scans.run(() => this.scan());
@@ -30,14 +28,13 @@ export class ProjectLines {
   /** Reads the versions that {@link count} has counted. */
   async *listVersions(project: string, { versions }: LineCounts): AsyncGenerator<LogLine> {
     const sequences = this.projects.get(project)?.sequences.slice(0, versions) ?? [];
-    let page = new Map<number, LogLine>();
-    for (const sequence of sequences) {
-      if (!page.has(sequence))
-        page = new Map((await this.log.readAfter(sequence - 1, PAGE_BYTES)).map((line) => [line.sequence, line]));
-      const line = page.get(sequence);
-      if (line === undefined) throw new HubError('store_failed', `The hub's log lacks line ${sequence}.`);
+    let count = 0;
+    for await (const line of streamLines(this.log, sequences)) {
+      if (line.sequence !== sequences[count]) break;
+      count++;
       yield line;
     }
+    if (count < sequences.length) throw new HubError('store_failed', `The hub's log lacks line ${sequences[count]}.`);
   }
 
   private async scan(): Promise<void> {

@@ -11,7 +11,7 @@ import type { MentionState } from '../../core/model/protocol/responses';
 import { getPersonName, RESERVED_NAMES } from '../../core/model/protocol/roles';
 import { executeCommand } from '../engine/log-engine';
 import { findDoneMentions, indexUsers } from '../state/user-rows';
-import { type LogLine, parseStoredEntry } from '../store/log-reader';
+import { type LogLine, parseStoredEntry, streamLines } from '../store/log-reader';
 import type { IndexService } from '../web-data/index-service';
 import type { Identity } from './authenticator';
 import type { Feed } from './feed';
@@ -85,9 +85,7 @@ export async function storeDoneMentions(context: UserContext, done: DoneMentions
 async function readLines({ engine }: HubContext, sequences: readonly number[], maxBytes: number) {
   const lines: LogLine[] = [];
   let bytes = 0;
-  for (const sequence of sequences) {
-    const [line] = await engine.readAfter(sequence - 1, 1);
-    if (line?.sequence !== sequence) continue;
+  for await (const line of streamLines(engine, sequences)) {
     bytes += line.bytes.length;
     if (bytes > maxBytes) return undefined;
     lines.push(line);

@@ -37,7 +37,12 @@ export function toIndexedEntry(line: StoredLine): IndexedEntry {
 type ReadBlock = LineBlock & { readonly bytes: Uint8Array };
 type ContentLocation = { readonly sequence: number; readonly location: TextLocation; readonly isBlank: boolean };
 
+/** Lines that are looked up one after another are often in the same few blocks. */
+const MAX_CACHED_BLOCKS = 8;
+
 export class LogRanges {
+  /** The verified blocks that single lines were last read from, by block number. */
+  private readonly cachedBlocks = new Map<number, ReadBlock>();
   private readonly corruptBlocks = new Map<number, AlertCause>();
   /** Settles when the redaction in progress has finished blanking its content. */
   private pendingRewrite: Promise<void> | undefined;
@@ -168,9 +173,31 @@ export class LogRanges {
   }
 
   private async readLine(ordinal: number): Promise<StoredLine> {
-    const [line] = await this.read(ordinal, ordinal + 1);
-    if (line === undefined) throw new Error(`no line ${ordinal} in the log`);
-    return line;
+    const { lines } = this.tables;
+    const block = await this.readCachedBlock(ordinal);
+    const start = lines.getOffset(ordinal) - block.offset;
+    // Copy the line, so that a caller who keeps many scattered lines doesn't keep all their blocks in memory.
+    return new StoredLine(Buffer.from(block.bytes.subarray(start, start + lines.getLength(ordinal) - 1)));
+  }
+
+  /** @throws HubError if the block with this line is corrupt */
+  private async readCachedBlock(ordinal: number): Promise<ReadBlock> {
+    const { cachedBlocks, rewriteCount } = this;
+    const lineBlock = this.tables.lines.findBlock(ordinal);
+    const cachedBlock = cachedBlocks.get(lineBlock.number);
+    // The last block may have grown since it was cached.
+    if (cachedBlock !== undefined && ordinal < cachedBlock.end) return cachedBlock;
+
+    const block = await this.readBlock(lineBlock);
+    const error = this.checkBlock(block);
+    if (error !== undefined) throw error;
+    // If a redaction has started meanwhile, these bytes may have the erased text.
+    if (rewriteCount !== this.rewriteCount) return block;
+
+    cachedBlocks.set(block.number, block);
+    const [oldestNumber = 0] = cachedBlocks.keys();
+    if (cachedBlocks.size > MAX_CACHED_BLOCKS) cachedBlocks.delete(oldestNumber);
+    return block;
   }
 
   /** @returns an error if the block has changed since the hub verified it */
@@ -183,6 +210,7 @@ export class LogRanges {
   /** Marks the block as corrupt so that it is no longer served. */
   private markCorrupt({ number, first: firstOrdinal, end, offset, endOffset }: LineBlock, reason: string): void {
     if (this.corruptBlocks.has(number)) return;
+    this.cachedBlocks.delete(number);
     const location = `lines ${firstOrdinal + 1} to ${end} at bytes ${offset} to ${endOffset}`;
     const message = `${this.log.path} is corrupt (${location}: ${reason}). The hub is not serving those lines.`;
     this.corruptBlocks.set(number, { name: 'log_damaged', what: message });
@@ -205,9 +233,18 @@ export class LogRanges {
   }
 
   async digestAt(sequence: number): Promise<string | undefined> {
-    const ordinal = this.countLinesUpTo(sequence) - 1;
-    const line = ordinal < 0 ? undefined : await this.readLine(ordinal);
-    return line?.sequence === sequence ? line.digest : undefined;
+    const [line] = await this.readLines([sequence]);
+    return line?.digest;
+  }
+
+  async readLines(sequences: readonly number[]): Promise<readonly LogLine[]> {
+    const lines: LogLine[] = [];
+    for (const sequence of sequences.toSorted((a, b) => a - b)) {
+      const ordinal = this.countLinesUpTo(sequence) - 1;
+      const line = ordinal < 0 ? undefined : await this.readLine(ordinal);
+      if (line?.sequence === sequence) lines.push(line);
+    }
+    return lines;
   }
 
   async marks(): Promise<readonly LogLine[]> {
@@ -251,6 +288,7 @@ export class LogRanges {
     }
 
     this.rewriteCount++;
+    this.cachedBlocks.clear();
     const writePromise = this.log.rewrite((file) => blankTexts(file, locations));
     this.pendingRewrite = writePromise.then(
       () => {

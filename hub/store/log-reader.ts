@@ -105,6 +105,11 @@ export interface LogReader {
    * @throws HubError if the log is corrupt
    */
   readonly readAfter: (sequence: number, maxBytes: number) => Promise<readonly LogLine[]>;
+  /**
+   * Reads the lines with these sequence numbers, in log order. Skips those that the log lacks.
+   * @throws HubError if the log is corrupt
+   */
+  readonly readLines: (sequences: readonly number[]) => Promise<readonly LogLine[]>;
   readonly isCorrupt?: () => boolean;
   /** @returns undefined if there is no known corruption directly after `sequence` */
   readonly readCorrupt?: (sequence: number) => Promise<PartialRead | undefined>;
@@ -140,6 +145,18 @@ export async function* readPages(
     onRead?.(afterSequence, lastSequence);
     if (page.length > 0) yield page;
   }
+}
+
+/** Limits memory use, because each line may be large. */
+const LINES_PER_READ = 64;
+
+/** Like {@link LogReader.readLines}, for any number of lines. */
+export async function* streamLines(
+  log: Pick<LogReader, 'readLines'>,
+  sequences: readonly number[],
+): AsyncGenerator<LogLine> {
+  for (let start = 0; start < sequences.length; start += LINES_PER_READ)
+    yield* await log.readLines(sequences.slice(start, start + LINES_PER_READ));
 }
 
 export const parseStoredEntry = ({ bytes }: Pick<LogLine, 'bytes'>): StoredEntry =>

@@ -10,6 +10,9 @@ export interface VersionLink extends Pick<StampedEntry, 'origin' | 'id'> {
   readonly supersedes?: string | undefined;
 }
 
+/** Versions by entry key. Repairs may have quarantined a version more than once. */
+export type VersionsByKey = ReadonlyMap<string, readonly VersionLink[]>;
+
 /** The lines are corrupt, so they may not be JSON. This leaves out a line whose ID or project can't be read. */
 export function listQuarantinedVersions(bytes: Buffer): VersionLink[] {
   const versions: VersionLink[] = [];

@@ -1,6 +1,8 @@
 /** The running hub's store. Writes batches durably and reads the log. The engine must not append concurrently. */
 
 import { getErrorMessage, HubError, onHubError } from '../../core/base/errors';
+import { groupBy } from '../../core/base/group-by';
+import { entryKey } from '../../core/model/entry/entry';
 import type { Cursor } from '../../core/model/protocol/log-line';
 import { assertClientsNotEdited, writeClients } from '../data-dir/clients-file';
 import type { DataFiles } from '../data-dir/data-directory';
@@ -17,7 +19,7 @@ import { type ErasedLine, eraseInOldLogs, listErasedNames } from './log-copies';
 import type { LogFile } from './log-file';
 import { LogRanges } from './log-ranges';
 import { concatLines, type LogLine, parseMark } from './log-reader';
-import { listQuarantinedVersions, type VersionLink } from './quarantined-versions';
+import { listQuarantinedVersions, type VersionsByKey } from './quarantined-versions';
 import { beginRedaction, blankCopies, endRedaction, getRedactedSequences } from './redaction';
 
 interface StoreDeps {
@@ -44,7 +46,7 @@ export class Store extends LogRanges {
   private meta: Meta;
   /** The position of the last line in the log. Only advances after a batch is durable. */
   durableEnd: Watermark;
-  private quarantined: Promise<readonly VersionLink[]> | undefined;
+  private quarantined: Promise<VersionsByKey> | undefined;
   private checkpointLength: number;
   private readonly verification: Promise<void> | undefined;
   initialClients: ClientTable;
@@ -66,12 +68,12 @@ export class Store extends LogRanges {
   }
 
   /** The file is read once, because a repair needs a stopped hub. The hub works without it. */
-  readQuarantined(): Promise<readonly VersionLink[]> {
+  readQuarantined(): Promise<VersionsByKey> {
     this.quarantined ??= readWholeFile(this.deps.disk, this.files.quarantine).then(
-      (bytes) => (bytes === undefined ? [] : listQuarantinedVersions(bytes)),
+      (bytes) => groupBy(bytes === undefined ? [] : listQuarantinedVersions(bytes), entryKey),
       (error: unknown) => {
         this.warn(`Could not read ${this.files.quarantine}: ${getErrorMessage(error)}`);
-        return [];
+        return new Map();
       },
     );
     return this.quarantined;

@@ -161,7 +161,7 @@ export class AdoptionIndex {
   }
 
   private async readContent(sequence: number): Promise<string> {
-    const [line] = await this.log.readAfter(sequence - 1, 1);
-    return line?.sequence === sequence ? parseLine(line).content : '';
+    const [line] = await this.log.readLines([sequence]);
+    return line === undefined ? '' : parseLine(line).content;
   }
 }

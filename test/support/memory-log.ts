@@ -74,6 +74,9 @@ export class MemoryLog implements LogReader {
   readonly find = ({ origin, id }: Pick<LogLine, 'origin' | 'id'>): Promise<LogLine | undefined> =>
     Promise.resolve(this.lines.find((line) => line.origin === origin && line.id === id));
 
+  readonly readLines = (sequences: readonly number[]): Promise<readonly LogLine[]> =>
+    Promise.resolve(this.lines.filter(({ sequence }) => sequences.includes(sequence)));
+
   readonly marks = (): Promise<readonly LogLine[]> => Promise.resolve(this.lines.filter(({ type }) => type === 'mark'));
 
   readonly hasCursor = async (cursor: Cursor): Promise<boolean> => {

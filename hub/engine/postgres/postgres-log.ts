@@ -164,6 +164,9 @@ class Statements implements LogStatements {
   readonly findByIds = (ids: readonly string[]): Promise<readonly LogLine[]> =>
     this.selectLines(`${this.log.schema}.entries where id = any($1)`, [ids]);
 
+  readonly readLines = (sequences: readonly number[]): Promise<readonly LogLine[]> =>
+    this.selectLines(`${this.log.schema}.entries where sequence = any($1) order by sequence`, [sequences]);
+
   readonly marks = (): Promise<readonly LogLine[]> =>
     this.selectLines(`${this.log.schema}.entries where type = 'mark' order by sequence`, []);
 

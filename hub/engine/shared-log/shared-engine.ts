@@ -86,6 +86,11 @@ export async function openSharedEngine(options: SharedEngineOptions): Promise<Lo
       if (sequence >= lastSequence) return Promise.resolve([]);
       return engine.withRetries(() => log.statements.readAfter(sequence, lastSequence, maxBytes));
     },
+    readLines: (sequences) => {
+      // Like `readAfter`, leave out the lines that this process hasn't applied, because it may have to withhold them.
+      const appliedSequences = sequences.filter((sequence) => sequence <= state.head.sequence);
+      return engine.withRetries(() => log.statements.readLines(appliedSequences));
+    },
     hasCursor: async (cursor) => {
       const { sequence, digest } = cursor;
       if (sequence === 0) return digest === emptyLogEnd(log.hubId).digest;

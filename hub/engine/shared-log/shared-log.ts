@@ -78,6 +78,8 @@ export interface LogStatements {
    * if any exist.
    */
   readonly readAfter: (sequence: number, lastSequence: number, maxBytes: number) => Promise<readonly LogLine[]>;
+  /** Reads the lines with these sequence numbers, in log order. */
+  readonly readLines: (sequences: readonly number[]) => Promise<readonly LogLine[]>;
   readonly marks: () => Promise<readonly LogLine[]>;
   readonly readClientChanges: (version: number) => Promise<readonly ClientChange[]>;
 }

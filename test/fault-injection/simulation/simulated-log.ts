@@ -217,6 +217,9 @@ export class SimulatedLog implements SharedLog, LogStatements {
   readonly findByIds = (ids: readonly string[]): Promise<readonly LogLine[]> =>
     this.read(({ lines }) => lines.filter(({ id }) => ids.includes(id)));
 
+  readonly readLines = (sequences: readonly number[]): Promise<readonly LogLine[]> =>
+    this.read(({ lines }) => lines.filter(({ sequence }) => sequences.includes(sequence)));
+
   readonly marks = (): Promise<readonly LogLine[]> =>
     this.read(({ lines }) => lines.filter(({ type }) => type === 'mark'));
 

@@ -46,6 +46,19 @@ export function readCases(inLab: InLab): void {
   );
 
   it(
+    'reads scattered lines by sequence number, and skips those that the log lacks',
+    inLab(async (_lab, opened) => {
+      await fill(opened, ENTRIES);
+      const all = await opened.readAfter(0, Infinity);
+      for (const sequences of [[], [0, 1, 2, 64, 65, 130, ENTRIES, ENTRIES + 1, 999_999_999_999_999]]) {
+        const expected = all.filter(({ sequence }) => sequences.includes(sequence));
+        assert.deepEqual(textOf(await opened.readLines(sequences)), textOf(expected));
+      }
+      await opened.close();
+    }),
+  );
+
+  it(
     'returns each line with a sequence, type and digest that match its bytes',
     inLab(async (_lab, opened) => {
       const types = ['decision', 'learning', 'convention', 'task'] as const;
