@@ -6,8 +6,11 @@
 import { listRunningPids } from './children';
 import { publishLoop, type PublishOne } from './loops';
 import { cpuSeconds, hasProc } from './machine';
-import { comparisonRow, type ComparisonSpec, missingRow, type Row } from './report';
+import { atMost, comparisonRow, type ComparisonSpec, type Goal, missingRow, type Row } from './report';
 import type { Contender, Finished, Sample } from './rounds';
+
+/** The hub should need at most half of JetStream's CPU time for each entry. */
+export const JETSTREAM_CPU_GOAL = atMost(0.5);
 
 export interface Publisher {
   readonly publish: PublishOne;
@@ -47,11 +50,13 @@ function toCpuRounds({ rounds, failures }: Finished, side: 'server' | 'client'):
 }
 
 /** Builds the rows that go below a comparison of rates. A ratio below 1 means that the hub's side uses less. */
-export function cpuRows(finished: Finished, wanted: number, spec: ComparisonSpec): Row[] {
+export function cpuRows(finished: Finished, wanted: number, spec: ComparisonSpec, serverGoal?: Goal): Row[] {
   const { group, ours, other } = spec;
   const rows: Row[] = [];
   for (const side of ['server', 'client'] as const) {
-    const cpuSpec = { group, name: `… ${side} CPU per entry`, ours, other, unit: 'µs', durability: '' };
+    const goal = side === 'server' ? serverGoal : undefined;
+    const name = `… ${side} CPU per entry`;
+    const cpuSpec = { group, name, ours, other, unit: 'µs', durability: '', ...(goal && { goal }) };
     const row = comparisonRow(toCpuRounds(finished, side), wanted, { ...cpuSpec, measure: 'time' });
     if (row.ours !== undefined && row.other !== undefined)
       rows.push({ ...row, ours: 1e6 / row.ours, other: 1e6 / row.other });

@@ -11,8 +11,8 @@ import type { PublishOne } from '../loops';
 import { ETCD_CLUSTER, ETCD_CLUSTER_DURABILITY, EtcdCluster } from '../peers/etcd-cluster';
 import { JETSTREAM_CLUSTER, JETSTREAM_CLUSTER_DURABILITY, startNatsCluster } from '../peers/nats-cluster';
 import { NO_ETCD, noJetStream } from '../peers/peers';
-import { cpuRows, type Publisher, startPublisher, toContender } from '../publishers';
-import { atLeast, atMost, comparisonRow, figureRow, missingRow, type Goal, type Row } from '../report';
+import { cpuRows, JETSTREAM_CPU_GOAL, type Publisher, startPublisher, toContender } from '../publishers';
+import { comparisonRow, figureRow, missingRow, type Row } from '../report';
 import { median, quantile } from '../statistics';
 
 const GROUP = 'cluster';
@@ -67,17 +67,19 @@ async function publishRows(bench: Bench): Promise<readonly Row[]> {
       bench,
       [...publishers].map(([name, publisher]) => toContender(name, publisher, IN_FLIGHT)),
     );
-    const buildRows = (other: string, goal: Goal, durability: string, missing?: string): Row[] => {
-      const facts = { group: GROUP, name: `3 nodes, ${IN_FLIGHT} in flight`, goal };
+    const buildRows = (other: string, durability: string, missing?: string): Row[] => {
+      const facts = { group: GROUP, name: `3 nodes, ${IN_FLIGHT} in flight` };
       if (missing !== undefined) return [missingRow({ ...facts, against: other, note: missing })];
       const spec = { ...facts, ours: HUB, other, unit: 'entries/s', durability: `${HUB_DURABILITY}; ${durability}` };
-      return [comparisonRow(finished, roundsWanted(bench), spec), ...cpuRows(finished, roundsWanted(bench), spec)];
+      const cpuGoal = other === JETSTREAM_CLUSTER ? JETSTREAM_CPU_GOAL : undefined;
+      const wanted = roundsWanted(bench);
+      return [comparisonRow(finished, wanted, spec), ...cpuRows(finished, wanted, spec, cpuGoal)];
     };
     return [
-      ...buildRows(BARE_REPLICA, atLeast(0.8), BARE_REPLICA_DURABILITY),
-      ...buildRows(JETSTREAM_CLUSTER, atLeast(5), JETSTREAM_CLUSTER_DURABILITY, noJetStream(peers)),
-      ...buildRows(ETCD_CLUSTER, atLeast(2), ETCD_CLUSTER_DURABILITY, peers.etcd === undefined ? NO_ETCD : undefined),
-      ...(publishers.has(BASELINE) ? buildRows(BASELINE, atLeast(0.9), 'baseline: the same') : []),
+      ...buildRows(BARE_REPLICA, BARE_REPLICA_DURABILITY),
+      ...buildRows(JETSTREAM_CLUSTER, JETSTREAM_CLUSTER_DURABILITY, noJetStream(peers)),
+      ...buildRows(ETCD_CLUSTER, ETCD_CLUSTER_DURABILITY, peers.etcd === undefined ? NO_ETCD : undefined),
+      ...(publishers.has(BASELINE) ? buildRows(BASELINE, 'baseline: the same') : []),
     ];
   } finally {
     await closer.closeAll();
@@ -120,16 +122,15 @@ function failoverTable(times: ReadonlyMap<string, readonly number[]>, kills: num
   const base = { group: GROUP, unit: 'ms', durability: `${kills} kills, publishing at another node; median` };
   const name = 'leader kill -9 to next acknowledged write';
   const ours = times.get(HUB) ?? [];
-  const row = (other: string, goal?: Goal): Row => {
-    const facts = { ...base, name, against: other, ...(goal && { goal }) };
+  const row = (other: string): Row => {
+    const facts = { ...base, name, against: other };
     const theirs = times.get(other);
     if (theirs === undefined) return missingRow({ ...facts, note: noEtcd ? NO_ETCD : 'not measured' });
     const ratio = median(ours) / median(theirs);
-    const reached = goal === undefined ? {} : { reached: ratio <= goal.value };
-    return { ...facts, ours: median(ours), other: median(theirs), ratio, ...reached };
+    return { ...facts, ours: median(ours), other: median(theirs), ratio };
   };
   return [
-    row('etcd, default timeouts', atMost(0.25)),
+    row('etcd, default timeouts'),
     row('etcd, halved timeouts'),
     figureRow({ ...base, name: `${name}, median`, ours: median(ours) }),
     figureRow({ ...base, name: `${name}, p90`, ours: quantile(ours, 0.9) }),

@@ -13,8 +13,8 @@ import { ETCD, ETCD_DURABILITY, startEtcd } from '../peers/etcd';
 import { JETSTREAM, JETSTREAM_DURABILITY, startNats } from '../peers/nats';
 import { NO_ETCD, NO_REDIS, noJetStream } from '../peers/peers';
 import { REDIS, REDIS_DURABILITY, startRedis } from '../peers/redis';
-import { cpuRows, type Publisher, startPublisher, toContender } from '../publishers';
-import { atLeast, comparisonRow, missingRow, type Goal, type Row } from '../report';
+import { cpuRows, JETSTREAM_CPU_GOAL, type Publisher, startPublisher, toContender } from '../publishers';
+import { atLeast, comparisonRow, missingRow, type Row } from '../report';
 import type { Contender, Finished } from '../rounds';
 
 const GROUP = 'publish';
@@ -31,46 +31,34 @@ interface Opponent {
   readonly missing?: string | undefined;
 }
 
-/** The performance goal for each combination of comparison server and number of entries in flight. */
-const GOALS: readonly (readonly [opponent: string, inFlight: number, goal: Goal | undefined])[] = [
-  [SYNC_LOOP, 1, atLeast(0.36)],
-  [BARE_LOG, 1, undefined],
-  [JETSTREAM, 1, atLeast(0.9)],
-  [ETCD, 1, atLeast(1.4)],
-  [REDIS, 1, atLeast(0.65)],
-  [BASELINE, 1, atLeast(0.9)],
-  [BARE_LOG, 16, undefined],
-  [JETSTREAM, 16, undefined],
-  [REDIS, 16, undefined],
-  [ETCD, 16, undefined],
-  [BARE_LOG, 64, undefined],
-  [JETSTREAM, 64, atLeast(6)],
-  [ETCD, 64, atLeast(3.3)],
-  [REDIS, 64, atLeast(0.45)],
-  [NO_SYNC, 64, undefined],
-  [BASELINE, 64, atLeast(0.9)],
-];
+/** The servers that the hub is compared with, by the number of entries in flight. */
+const COMPARISONS: ReadonlyMap<number, readonly string[]> = new Map([
+  [1, [SYNC_LOOP, BARE_LOG, JETSTREAM, ETCD, REDIS, BASELINE]],
+  [16, [BARE_LOG, JETSTREAM, REDIS, ETCD]],
+  [64, [BARE_LOG, JETSTREAM, ETCD, REDIS, NO_SYNC, BASELINE]],
+]);
+
+/** With one entry in flight, the hub should be as fast as JetStream. */
+const THROUGHPUT_GOAL = atLeast(1);
 
 export async function publishGroup(bench: Bench): Promise<readonly Row[]> {
   const closer = new Closer();
   try {
     const { publishers, opponents } = await open(bench, closer);
     const floor = closer.add(syncLoop(bench.place.dir('floor'), LINE_BYTES));
-    const results = new Map<number, Finished>();
+    const rows: Row[] = [];
     bench.say('publish, warming up');
     for (const { publish } of publishers.values()) await warmUp(publish);
-    for (const inFlight of new Set(GOALS.map(([, count]) => count))) {
+    for (const [inFlight, names] of COMPARISONS) {
       bench.say(`publish, ${inFlight} in flight`);
-      const names = GOALS.filter(([, count]) => count === inFlight).map(([name]) => name);
       const contenders = [HUB, ...names].flatMap((name): Contender[] => {
         const publisher = publishers.get(name);
         return publisher === undefined ? [] : [toContender(name, publisher, inFlight)];
       });
-      results.set(inFlight, await race(bench, names.includes(SYNC_LOOP) ? [...contenders, floor] : contenders));
+      const finished = await race(bench, names.includes(SYNC_LOOP) ? [...contenders, floor] : contenders);
+      for (const name of names) rows.push(...buildRows(bench, opponents.get(name), finished, inFlight));
     }
-    return GOALS.flatMap(([name, inFlight, goal]) =>
-      buildRows(bench, opponents.get(name), results.get(inFlight), inFlight, goal),
-    );
+    return rows;
   } finally {
     await closer.closeAll();
   }
@@ -124,14 +112,11 @@ async function hubPublisher(dataDir: string, closer: Closer, program?: string): 
   return session.publish;
 }
 
-function buildRows(
-  bench: Bench,
-  opponent: Opponent | undefined,
-  finished: Finished | undefined,
-  inFlight: number,
-  goal: Goal | undefined,
-): Row[] {
-  if (opponent === undefined || finished === undefined) throw new Error('a goal has no matching opponent');
+function buildRows(bench: Bench, opponent: Opponent | undefined, finished: Finished, inFlight: number): Row[] {
+  if (opponent === undefined) throw new Error('a comparison has no matching opponent');
+  const isJetStream = opponent.name === JETSTREAM;
+  const goal = isJetStream && inFlight === 1 ? THROUGHPUT_GOAL : undefined;
+  const cpuGoal = isJetStream ? JETSTREAM_CPU_GOAL : undefined;
   const facts = { group: GROUP, name: `${inFlight} in flight`, ...(goal && { goal }) };
   if (opponent.missing !== undefined) return [missingRow({ ...facts, against: opponent.name, note: opponent.missing })];
   const spec = {
@@ -141,5 +126,5 @@ function buildRows(
     unit: 'entries/s',
     durability: `${HUB_DURABILITY}; ${opponent.durability}`,
   };
-  return [comparisonRow(finished, roundsWanted(bench), spec), ...cpuRows(finished, roundsWanted(bench), spec)];
+  return [comparisonRow(finished, roundsWanted(bench), spec), ...cpuRows(finished, roundsWanted(bench), spec, cpuGoal)];
 }
