@@ -42,6 +42,19 @@ const PASSED_VARIABLE = new RegExp(
 export const selectGitVariables = (env: Env): Env =>
   Object.fromEntries(Object.entries(env).filter(([name]) => PASSED_VARIABLE.test(name)));
 
+const SEMI_SPACE_OPTION = /(?<=^|\s)--max[-_]semi[-_]space[-_]size=\d+(?=\s|$)/g;
+/** By default, Node.js lets new objects take up to 192 MiB in each thread, although the process mostly waits for Git. */
+const DEFAULT_SEMI_SPACE_OPTION = '--max-semi-space-size=4';
+
+/**
+ * Returns the process's options for Node.js. Of `NODE_OPTIONS`, it gets only the semi-space size. Git's helpers would
+ * inherit the variable itself, `--inspect` would clash with the hub's port, and `--max-old-space-size` would replace the
+ * limit for reading a repository.
+ */
+export function selectNodeOptions(env: Env): readonly string[] {
+  return env['NODE_OPTIONS']?.match(SEMI_SPACE_OPTION) ?? [DEFAULT_SEMI_SPACE_OPTION];
+}
+
 interface CallLimits {
   /** Which slots the call waits for. */
   readonly pool: 'network' | 'read' | 'blob';
@@ -193,7 +206,7 @@ function killSession(pid: number): void {
 function spawnMirror(): ChildProcess {
   const node = findNodeProgram();
   try {
-    return spawn(node, [path.join(__dirname, 'mirror.js')], {
+    return spawn(node, [...selectNodeOptions(process.env), path.join(__dirname, 'mirror.js')], {
       env: selectGitVariables(process.env),
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
       serialization: 'advanced',

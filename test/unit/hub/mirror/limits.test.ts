@@ -11,7 +11,7 @@ import path from 'node:path';
 import { hideLogins } from '../../../../core/machine/git/remote-url';
 import { parseBranchName, parseMirrorAddress, parseRepositoryPath } from '../../../../hub/mirror/address';
 import { MIB } from '../../../../hub/mirror/limits';
-import { selectGitVariables } from '../../../../hub/mirror/mirror-process';
+import { selectGitVariables, selectNodeOptions } from '../../../../hub/mirror/mirror-process';
 import { checkBranch, fetchBranch, pruneClone } from '../../../../hub/mirror/process/clone';
 import { makeAuthority, makePair } from '../../../support/certificates';
 import { removeTempDirs, tempDir } from '../../../support/processes';
@@ -71,6 +71,14 @@ describe("a mirror's limits", () => {
     };
     const others = { CTX_HUB_ENGINE_URL: 'u', PGPASSWORD: 'p', GIT_DIR: 'd', GIT_ASKPASS: 'a', NODE_OPTIONS: 'o' };
     assert.deepEqual(selectGitVariables({ ...needed, ...others }), needed);
+  });
+
+  it('gives the mirror process a small semi-space, or the size in NODE_OPTIONS, and no other option', () => {
+    const others = '--inspect --max-old-space-size=8192 --require ./agent.js';
+    assert.deepEqual(selectNodeOptions({}), ['--max-semi-space-size=4']);
+    assert.deepEqual(selectNodeOptions({ NODE_OPTIONS: others }), ['--max-semi-space-size=4']);
+    const env = { NODE_OPTIONS: `--max-semi-space-size=1 ${others}` };
+    assert.deepEqual(selectNodeOptions(env), ['--max-semi-space-size=1']);
   });
 
   it("trusts an authority that is only in Git's folder of certificates or settings, and no unknown one", async function () {
