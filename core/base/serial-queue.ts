@@ -2,6 +2,9 @@
 export class SerialQueue {
   private tail: Promise<void> = Promise.resolve();
   private pendingCount = 0;
+  private readonly markFinished = (): void => {
+    this.pendingCount--;
+  };
 
   /** The number of jobs that are running or waiting. */
   get size(): number {
@@ -10,12 +13,9 @@ export class SerialQueue {
 
   /** Queues a job and returns a promise for its result. */
   async run<T>(job: () => Promise<T>): Promise<T> {
-    const markFinished = (): void => {
-      this.pendingCount--;
-    };
     this.pendingCount++;
     const result = this.tail.then(job);
-    this.tail = result.then(markFinished, markFinished);
+    this.tail = result.then(this.markFinished, this.markFinished);
     return await result;
   }
 

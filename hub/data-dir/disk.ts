@@ -30,8 +30,8 @@ export interface DiskFile {
   readonly sync: () => Promise<void>;
   readonly truncate: (length: number) => Promise<void>;
   readonly size: () => Promise<number>;
-  /** Whether the path still refers to this open file, which another process may have deleted, moved or replaced. */
-  readonly isAt: (path: string) => Promise<boolean>;
+  /** Returns the size, or undefined if another process has deleted, moved or replaced the file at this path. */
+  readonly sizeAt: (path: string) => Promise<number | undefined>;
   readonly close: () => Promise<void>;
 }
 
@@ -106,12 +106,13 @@ const sync = promisify(fs.fdatasync);
 const truncate = promisify(fs.ftruncate);
 
 /**
- * Whether `path` still refers to the open file. The check is synchronous because it runs before every append, and using
- * the thread pool would cost ten times as much.
+ * Returns the open file's size if `path` still refers to it. The check is synchronous because it runs before every
+ * append, and using the thread pool would cost ten times as much.
  */
-function isAt(fd: number, device: number | undefined, path: string): boolean {
-  const stats = fs.lstatSync(path, { throwIfNoEntry: false });
-  return stats?.ino === fs.fstatSync(fd).ino && stats.dev === device;
+function readSizeAt(fd: number, device: number | undefined, path: string): number | undefined {
+  const pathStats = fs.lstatSync(path, { throwIfNoEntry: false });
+  const { ino, size } = fs.fstatSync(fd);
+  return pathStats?.ino === ino && pathStats.dev === device ? size : undefined;
 }
 
 function createDiskFile(fd: number, openedPath: string): DiskFile {
@@ -127,7 +128,7 @@ function createDiskFile(fd: number, openedPath: string): DiskFile {
     sync: () => sync(fd),
     truncate: (length) => truncate(fd, length),
     size: () => new Promise((resolve) => resolve(fs.fstatSync(fd).size)),
-    isAt: (path) => new Promise((resolve) => resolve(isAt(fd, device, path))),
+    sizeAt: (path) => new Promise((resolve) => resolve(readSizeAt(fd, device, path))),
     close: () => close(fd),
   };
 }

@@ -43,6 +43,29 @@ function validateAndStamp<T extends PublishedEntry>(entry: T, sender: Sender<T>)
 
 const isVersion = (item: AcceptedEntry | EntryResult): item is AcceptedEntry => 'content' in item;
 
+const NO_RESULTS: ReadonlyMap<AcceptedEntry, EntryResult> = new Map();
+
+/**
+ * Checks versions against their projects' erasures, and hides those that a hide has missed.
+ * @returns the results of the versions that must not be stored
+ */
+async function checkSuspects<T>(
+  log: MarkedLog,
+  suspects: readonly AcceptedEntry[],
+  sender: Sender<T>,
+): Promise<ReadonlyMap<AcceptedEntry, EntryResult>> {
+  const gated = new Set(suspects.filter((version) => sender.hasPassedGate?.(version)));
+  const lostVersions = await findLostVersions(
+    log,
+    suspects.filter((version) => !gated.has(version)),
+  );
+  const earlyResults = await new ErasureCheck(log, suspects, { gated, lostVersions }).run();
+
+  const admitted = suspects.filter((version) => !earlyResults.has(version));
+  await hideLostVersions(log, admitted, lostVersions);
+  return earlyResults;
+}
+
 /**
  * Decides which versions of a batch may be stored. Pass the result to {@link storeVersions} right away.
  * @throws HubError if the whole batch fails
@@ -60,15 +83,9 @@ export async function admitVersions<T extends PublishedEntry>(
 
   // Most projects have no erasure and no hide, and their versions need no lookups.
   const suspects = versions.filter(({ origin }) => hiddenEntries.hasWithheld(origin));
-  const gated = new Set(suspects.filter((version) => sender.hasPassedGate?.(version)));
-  const lostVersions = await findLostVersions(
-    log,
-    suspects.filter((version) => !gated.has(version)),
-  );
-  const earlyResults = await new ErasureCheck(log, suspects, { gated, lostVersions }).run();
+  const earlyResults = suspects.length === 0 ? NO_RESULTS : await checkSuspects(log, suspects, sender);
 
   const admitted = versions.filter((version) => !earlyResults.has(version)) as AdmittedEntry[];
-  await hideLostVersions(log, admitted, lostVersions);
   await hideLaterVersions(engine, hiddenEntries, admitted);
 
   const command = { kind: 'publish', entries: admitted, epoch: sender.epoch, checkedAt } as const;

@@ -4,6 +4,8 @@
 const WATERMARK_IDLE_MS = 1_000;
 /** The maximum delay between writing a batch and advancing the watermark past it. */
 const WATERMARK_MAX_AGE_MS = 30_000;
+/** A timer that was set this recently is kept, because replacing it for each small batch slows down publishing. */
+const TIMER_TOLERANCE_MS = 100;
 
 /**
  * Runs a function after a delay, without keeping the process alive.
@@ -18,6 +20,7 @@ export type Scheduler = typeof runAfterDelay;
 export class WatermarkTimer {
   private cancelTimer: () => void = () => undefined;
   private firstRestartAt: number | undefined;
+  private lastRestartAt = 0;
   private isClosed = false;
 
   constructor(
@@ -29,7 +32,9 @@ export class WatermarkTimer {
   restart(): void {
     if (this.isClosed) return;
     const now = performance.now();
+    if (this.firstRestartAt !== undefined && now - this.lastRestartAt < TIMER_TOLERANCE_MS) return;
     this.firstRestartAt ??= now;
+    this.lastRestartAt = now;
     this.cancelTimer();
     const untilMaxAgeMs = Math.max(0, this.firstRestartAt + WATERMARK_MAX_AGE_MS - now);
     const delayMs = Math.min(WATERMARK_IDLE_MS, untilMaxAgeMs);

@@ -120,7 +120,9 @@ export class SessionSocket {
     if (queuedResponses.length === 0) return;
     this.queuedResponses = [];
     this.queuedBytes = 0;
-    if (this.isOpen()) this.write(Buffer.concat(queuedResponses));
+    if (!this.isOpen()) return;
+    const onlyResponse = queuedResponses.length === 1 ? queuedResponses[0] : undefined;
+    this.write(onlyResponse ?? Buffer.concat(queuedResponses));
   };
 
   private readonly wakeWaiters = (): void => {

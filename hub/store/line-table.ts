@@ -19,6 +19,10 @@ export interface LineBlock {
   crc: number;
 }
 
+function extendCrc(block: LineBlock | undefined, bytes: Uint8Array): void {
+  if (block !== undefined) block.crc = crc32(bytes, block.crc);
+}
+
 export class LineTable {
   /** The blocks in order. The last one grows with the log. */
   readonly blocks: LineBlock[] = [];
@@ -36,10 +40,6 @@ export class LineTable {
     let block = this.blocks.at(-1);
     let crcOffset = 0;
     let endOffset = 0;
-    const updateCrc = (): void => {
-      if (block !== undefined) block.crc = crc32(bytes.subarray(crcOffset, endOffset), block.crc);
-      crcOffset = endOffset;
-    };
 
     for (const length of lengths) {
       if (
@@ -47,7 +47,8 @@ export class LineTable {
         block.end - block.first >= BLOCK_LINES ||
         block.endOffset - block.offset >= BLOCK_BYTES
       ) {
-        updateCrc();
+        extendCrc(block, bytes.subarray(crcOffset, endOffset));
+        crcOffset = endOffset;
         const { count, length: offset } = this;
         block = { number: this.blocks.length, first: count, end: count, offset, endOffset: offset, crc: 0 };
         this.blocks.push(block);
@@ -65,7 +66,7 @@ export class LineTable {
       block.endOffset = this.length;
       endOffset += length;
     }
-    updateCrc();
+    extendCrc(block, bytes.subarray(crcOffset, endOffset));
   }
 
   getLength(ordinal: number): number {

@@ -46,8 +46,7 @@ export class LogFile {
   async append(batch: Uint8Array, sync?: 'lazily'): Promise<void> {
     // The outcome is `unknown`, not `refused`: this may be a retry of a batch that the failed write left on disk.
     if (this.fatalError !== undefined) throw this.fatalError;
-    await this.checkPath();
-    const size = await this.file.size();
+    const size = await this.checkPath();
     if (size > this.length) {
       // Another hub is writing to the file. Don't overwrite its lines.
       const sizeMismatch = `expected ${this.length} bytes but found ${size}`;
@@ -94,25 +93,23 @@ export class LogFile {
 
   /**
    * Checks that the file hasn't been moved or deleted, because further writes to such a file would be lost.
+   * @returns the file's size
    * @throws HubError `store_failed`, outcome `unknown`
    */
-  async checkPath(): Promise<void> {
-    const problem = await this.findPathProblem().catch((error: unknown) => {
+  async checkPath(): Promise<number> {
+    const size = await this.file.sizeAt(this.path).catch((error: unknown) => {
       throw this.fail('cannot check whether the file is still in place', error);
     });
-    if (problem === undefined) return;
+    if (size !== undefined && size >= this.length) return size;
+
+    const problem =
+      size === undefined ? 'was removed, moved or replaced' : `was truncated from ${this.length} to ${size} bytes`;
     const advice =
       'Before you stop the hub, put the file back, or save the entries it can still serve: ctx connection listen --journal ' +
       '<file>. You can import them later with ctx hub import <file>.';
     const message = `${this.path} ${problem} while the hub had it open. Writing has stopped.`;
     this.fatalError = new HubError('store_failed', message, { advice, outcome: 'unknown' });
     throw this.fatalError;
-  }
-
-  private async findPathProblem(): Promise<string | undefined> {
-    if (!(await this.file.isAt(this.path))) return 'was removed, moved or replaced';
-    const size = await this.file.size();
-    return size < this.length ? `was truncated from ${this.length} to ${size} bytes` : undefined;
   }
 
   /** Probes whether a full disk has space again. Must not run concurrently with an append. */

@@ -58,12 +58,14 @@ export function parseLineTail(
 export const parseTail = (bytes: Uint8Array, { tailStart, tailEnd }: LineParts): ReturnType<typeof parseLineTail> =>
   JSON.parse(`{${Buffer.from(bytes.subarray(tailStart, tailEnd)).toString('utf8')}}`) as StoredEntry;
 
+const allocateTransferable = (length: number): Uint8Array => new Uint8Array(length);
+
 /**
- * Joins lines into a dedicated buffer that can be transferred to a worker thread. A small Buffer can't be transferred,
- * because it shares memory with Node's pool.
+ * Joins lines, by default into a dedicated buffer that can be transferred to a worker thread. A small Buffer is cheaper
+ * to allocate, but can't be transferred, because it shares memory with Node's pool.
  */
-export function concatLines(lines: readonly Pick<LogLine, 'bytes'>[]): Uint8Array {
-  const batch = new Uint8Array(lines.reduce((length, { bytes }) => length + bytes.length + 1, 0));
+export function concatLines(lines: readonly Pick<LogLine, 'bytes'>[], allocate = allocateTransferable): Uint8Array {
+  const batch = allocate(lines.reduce((length, { bytes }) => length + bytes.length + 1, 0));
   let offset = 0;
   for (const { bytes } of lines) {
     batch.set(bytes, offset);

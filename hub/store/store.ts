@@ -97,7 +97,7 @@ export class Store extends LogRanges {
   async append(lines: readonly LogLine[], sync?: 'lazily'): Promise<void> {
     // Clear `closed` first, because the log is about to extend past the watermark.
     if (this.meta.closed && this.log.failure === undefined) await this.replaceMeta({ closed: false });
-    const batch = concatLines(lines);
+    const batch = concatLines(lines, (length) => Buffer.allocUnsafe(length));
     await this.log.append(batch, sync);
     this.indexLines(batch, lines);
     const lastLine = lines.at(-1);

@@ -18,7 +18,7 @@ const unsynced = (file: DiskFile): DiskFile => ({
   write: (bytes, position) => file.write(bytes, position),
   truncate: (length) => file.truncate(length),
   size: () => file.size(),
-  isAt: (path) => file.isAt(path),
+  sizeAt: (path) => file.sizeAt(path),
   close: () => file.close(),
   sync: () => Promise.resolve(),
 });

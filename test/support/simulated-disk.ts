@@ -341,10 +341,10 @@ export class SimulatedDisk implements Disk {
         alive();
         return inode.cached.length;
       },
-      isAt: async (path) => {
+      sizeAt: async (path) => {
         await Promise.resolve();
         alive();
-        return this.names.get(toPosix(path)) === inode;
+        return this.names.get(toPosix(path)) === inode ? inode.cached.length : undefined;
       },
       close: () => Promise.resolve(),
     };

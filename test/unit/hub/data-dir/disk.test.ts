@@ -19,8 +19,8 @@ describe('an open file', () => {
     const other = path.join(folder, 'other');
     fs.writeFileSync(other, '');
     const file = await nodeDisk.open(log, 'create');
-    const found = await Promise.all([log, other, path.join(folder, 'missing')].map(file.isAt));
+    const found = await Promise.all([log, other, path.join(folder, 'missing')].map(file.sizeAt));
     await file.close();
-    assert.deepEqual(found, [true, false, false]);
+    assert.deepEqual(found, [0, undefined, undefined]);
   });
 });
