@@ -283,7 +283,6 @@ export async function buildBench() {
     ...shared,
     entryPoints: [
       'main.ts',
-      'first-feed.ts',
       'floors/raw-fan-out-server.ts',
       'floors/bare-log-server.ts',
       'floors/bare-replica-server.ts',

@@ -8,9 +8,9 @@ import { adoptionGroup } from './groups/adoption';
 import { checkGroup } from './groups/check';
 import { checkoutGuidesGroup } from './groups/checkout-guides';
 import { clusterGroup } from './groups/cluster';
-import { commandsGroup } from './groups/commands';
 import { editorGroup } from './groups/editor';
 import { fanOutGroup } from './groups/fanout';
+import { growthGroup } from './groups/growth';
 import { guideMeaningGroup } from './groups/guide-meaning';
 import { guidesGroup } from './groups/guides';
 import { idleGroup } from './groups/idle';
@@ -27,12 +27,9 @@ import { recallGroup } from './groups/recall';
 import { recordsGroup } from './groups/records';
 import { recoveryGroup } from './groups/recovery';
 import { replayGroup } from './groups/replay';
-import { repliesGroup } from './groups/replies';
-import { searchGroup } from './groups/search';
 import { semanticGroup } from './groups/semantic';
 import { shareToSeenGroup } from './groups/share-to-seen';
 import { startupGroup } from './groups/startup';
-import { whatsNewGroup } from './groups/whats-new';
 import { describeMachine } from './machine';
 import { findPeers, describePeers } from './peers/peers';
 import { Place } from './place';
@@ -45,14 +42,11 @@ const GROUPS: Readonly<Record<string, Group>> = {
   recovery: recoveryGroup,
   memory: memoryGroup,
   startup: startupGroup,
-  commands: commandsGroup,
+  growth: growthGroup,
   reads: readsGroup,
-  replies: repliesGroup,
   share: shareGroup,
   check: checkGroup,
   editor: editorGroup,
-  'whats-new': whatsNewGroup,
-  search: searchGroup,
   records: recordsGroup,
   'checkout-guides': checkoutGuidesGroup,
   recall: recallGroup,

@@ -123,7 +123,7 @@ function createProject(dir: string, home: string): void {
  * Puts the extension and the probe in one folder. In a browser, VS Code uses only one `extensionDevelopmentPath`, but
  * loads every extension in that folder.
  */
-export function createExtensionFolder(dir: string, build: string): void {
+function createExtensionFolder(dir: string, build: string): void {
   writeFiles({ dir }, { 'probe/probe.js': PROBE, 'probe/package.json': JSON.stringify(PROBE_MANIFEST) });
   for (const name of ['package.json', 'dist', 'media']) {
     fs.cpSync(path.join(build, name), path.join(dir, 'ctx-hub', name), { recursive: true });

@@ -1,25 +1,17 @@
-/**
- * Measures whether a command costs what it does: everyday commands and a share in a large project, and the feed after an
- * import of ten times as many entries. The things that are compared run in turns.
- */
+/** Measures everyday commands and a share in a large project, in turns with an empty process. */
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { updateReadMark } from '../../../core/client/cache/read-marks';
-import { projectPaths } from '../../../core/client/project/project-directory';
 import { fillLog } from '../../support/fill-log';
 import { type Bench, Closer, type Group } from '../bench';
 import { runIn } from '../command-cost';
-import { CTX, type Hub, startHub } from '../hub';
+import { CTX, startHub } from '../hub';
 import { atMost, figureRow, type Row } from '../report';
 import { median } from '../statistics';
-import { loadTexts } from './texts';
+import { formatDecisions, loadTexts } from './texts';
 
 const OWN_ENTRIES = 3_000;
 const OTHER_ENTRIES = 1_000;
-const IMPORT_SIZES = [3_000, 30_000] as const;
-const UNREAD = 40;
-const MAX_GROWTH = 1.3;
 const WARM_UP_ROUNDS = 3;
 /** Each command, and its goal as a multiple of an empty process. */
 const COMMANDS = [
@@ -37,8 +29,6 @@ const SHARE_GOALS = [
   [3_000, 'one file per entry', 30],
 ] as const;
 const SHARE = ['add', 'decision', 'Renew certificates early', '-m', 'One expired on a weekend.', '--share'];
-
-const FIRST_FEED = path.resolve('dist-test/bench/first-feed.js');
 
 const row = (name: string, ours: number, unit: string, most?: number): Row =>
   figureRow({ group: 'reads', name, ours, unit, durability: '', ...(most && { goal: atMost(most) }) });
@@ -60,7 +50,7 @@ function measureInTurns({ quick }: Bench, measurements: readonly (() => number)[
 }
 
 /** Starts a hub that already has some entries, and connects a new project to it. */
-async function startProject({ place }: Bench, closer: Closer, count: number): Promise<{ hub: Hub; tree: string }> {
+async function startProject({ place }: Bench, closer: Closer, count: number): Promise<string> {
   const dataDir = place.dir('hub');
   await fillLog(dataDir, 1, count, loadTexts().entryAt);
   const hub = closer.add(await startHub(dataDir));
@@ -71,23 +61,13 @@ async function startProject({ place }: Bench, closer: Closer, count: number): Pr
   runCtx(tree, 'init');
   const token = ['--token-file', path.join(dataDir, 'admin.token')];
   runCtx(tree, 'connection', 'register', `127.0.0.1:${hub.port}`, ...token, '--no-input');
-  return { hub, tree };
-}
-
-function formatDecisions(count: number): string[] {
-  const { entryAt } = loadTexts();
-  return Array.from({ length: count }, (_, index) => {
-    const [title, ...lines] = entryAt(OTHER_ENTRIES + index).content.split('\n');
-    // The text must not start another entry, or hide the next one.
-    const body = lines.join('\n').replaceAll(/^[ \t#]*#|```|~~~|<!--|-->|^(?:-{3,}|={3,})$/gm, '');
-    return `## [2024-01-31-093000] ${title} (${index})\n\n<!-- ctx:id=own-${index} -->\n${body}\n\n---\n\n`;
-  });
+  return tree;
 }
 
 type Layout = 'one file' | 'one file per entry';
 
 function writeDecisions(tree: string, count: number, layout: Layout): void {
-  const decisions = formatDecisions(count);
+  const decisions = formatDecisions(OTHER_ENTRIES, count);
   if (layout === 'one file') {
     fs.writeFileSync(path.join(tree, '.context/DECISIONS.md'), `# Decisions\n\n${decisions.join('')}`);
     return;
@@ -106,7 +86,7 @@ async function startFilledProject(
   decisionCount: number,
   layout: Layout,
 ): Promise<string> {
-  const { tree } = await startProject(bench, closer, OTHER_ENTRIES);
+  const tree = await startProject(bench, closer, OTHER_ENTRIES);
   writeDecisions(tree, decisionCount, layout);
   runIn(tree, ['git', 'add', '-A']);
   runIn(tree, ['git', 'commit', '-qm', 'Add decisions']);
@@ -126,40 +106,10 @@ async function measureLargeProject(bench: Bench, closer: Closer): Promise<Row[]>
   });
 }
 
-/** The imported entries arrived since the user last looked, so the feed has to account for all of them. */
-async function importEntries(bench: Bench, closer: Closer, count: number): Promise<string> {
-  const { hub, tree } = await startProject(bench, closer, count);
-  const { publish } = await hub.openSession();
-  for (let index = 0; index < UNREAD; index++) await publish();
-  runCtx(tree, 'sync');
-  await updateReadMark(projectPaths(tree), { HOME: path.dirname(tree) }, () => ({ upTo: 1, beyond: [] }));
-  return tree;
-}
-
-async function measureFeeds(bench: Bench, closer: Closer): Promise<Row[]> {
-  const trees: string[] = [];
-  for (const count of IMPORT_SIZES) trees.push(await importEntries(bench, closer, count));
-  const feeds = {
-    'ctx feed': (tree: string) => timeNode(tree, [CTX, 'feed']),
-    "the editor's first feed": (tree: string) => Number(runIn(tree, [process.execPath, FIRST_FEED])),
-  };
-  return Object.entries(feeds).flatMap(([name, measure]) => {
-    const [fewMs = NaN, manyMs = NaN] = measureInTurns(
-      bench,
-      trees.map((tree) => () => measure(tree)),
-    );
-    return [
-      row(`${name}, ${IMPORT_SIZES[0]} imported`, fewMs, 'ms'),
-      row(`${name}, ${IMPORT_SIZES[1]} imported`, manyMs, 'ms'),
-      row('… ratio', manyMs / fewMs, '', MAX_GROWTH),
-    ];
-  });
-}
-
 export const readsGroup: Group = async (bench) => {
   const closer = new Closer();
   try {
-    return [...(await measureLargeProject(bench, closer)), ...(await measureFeeds(bench, closer))];
+    return await measureLargeProject(bench, closer);
   } finally {
     await closer.closeAll();
   }
