@@ -8,6 +8,7 @@ import * as vscode from 'vscode';
 import { getErrorMessage, onHubError } from '../../core/base/errors';
 import { SerialQueue } from '../../core/base/serial-queue';
 import { listHideNotices, loadReadMark, markHideNotices } from '../../core/client/cache/read-marks';
+import { KnownArrivals } from '../../core/client/catalog/known-arrivals';
 import {
   markAnswersRead,
   markAsRead,
@@ -268,7 +269,8 @@ export class FeedController {
   private createFeed(project: Project): ProjectFeed {
     // All loads share one queue, so that an older page can't replace a newer one.
     const loadQueue = new SerialQueue();
-    const loader = coalesce(() => loadQueue.run(() => this.loadPage(project)));
+    const knownArrivals = new KnownArrivals();
+    const loader = coalesce(() => loadQueue.run(() => this.loadPage(project, knownArrivals)));
     const pageThrottle = throttle(PAGE_THROTTLE_MS, loader.request);
 
     const showReadState = (state: LoadedReadState): void => {
@@ -285,7 +287,7 @@ export class FeedController {
     const readTracker = new ReadTracker(project, this.services, showReadState);
 
     const loadIfNeeded = async (): Promise<void> => {
-      if (!this.projectsWithUnreadLoaded.has(project)) await this.loadPage(project);
+      if (!this.projectsWithUnreadLoaded.has(project)) await this.loadPage(project, knownArrivals);
     };
     const loadOnce = async (): Promise<void> => {
       if (this.projectsWithUnreadLoaded.has(project)) return;
@@ -301,9 +303,9 @@ export class FeedController {
     return { readTracker, reloadPage: pageThrottle.changed, loadOnce, close };
   }
 
-  private async loadPage(project: Project): Promise<void> {
+  private async loadPage(project: Project, knownArrivals: KnownArrivals): Promise<void> {
     this.loadErrors.delete(project);
-    const query = this.model.getQuery(project.id);
+    const query = { ...this.model.getQuery(project.id), knownArrivals };
     const catalog = project.openCatalog();
     const page = await loadFeedPage(catalog, query).catch((error: unknown) => this.handleLoadError(project, error));
     await this.loadHideNotices(project);

@@ -4,6 +4,7 @@
  */
 
 import type { Catalog, Backlog, Feed } from '../../core/client/catalog/catalog';
+import type { KnownArrivals } from '../../core/client/catalog/known-arrivals';
 import { type ArrivedEntry, type ReadMark, type FeedReader, getFeedSequence } from '../../core/model/entry/read-mark';
 import { getImportKey } from '../../core/model/lifecycle/news';
 import type { ReceivedView } from '../../core/reading/view/entry-view';
@@ -46,6 +47,8 @@ export interface FeedPageQuery extends GroupLayout {
    * limit, so that they can't push out the rows that the user is reading.
    */
   readonly frozenAtSequence?: number | undefined;
+  /** What the project's earlier loads have found. */
+  readonly knownArrivals?: KnownArrivals | undefined;
 }
 
 export interface FeedPage {
@@ -141,22 +144,26 @@ export async function loadFeedPage(catalog: Catalog, query: FeedPageQuery): Prom
 /** Lists unread entries, newest first, whatever the feed's filter. Only the hidden projects are left out. */
 export async function loadUnread(
   catalog: Catalog,
-  { mark, reader, filter }: FeedPageQuery,
+  { mark, reader, filter, knownArrivals }: FeedPageQuery,
   range: { readonly upToSequence: number; readonly limit: number; readonly project?: string },
 ): Promise<readonly ArrivedEntry[]> {
   const isSelected = createEditorUnreadTest(mark, reader);
   const query = { afterSequence: mark.upTo, stepSize: STEP_SIZE, excludedProjects: filter.hidden, isSelected };
-  const scan = await catalog.scanFeed({ ...query, ...range });
+  const scan = await catalog.scanFeed({ ...query, ...range, knownArrivals });
   return scan.entries;
 }
 
 /** Translates the feed's filter into the catalog's terms. */
-function buildSelection({ filter, mark, reader }: FeedPageQuery, counts: FeedPage['counts']): FeedSelection {
+function buildSelection(
+  { filter, mark, reader, knownArrivals }: FeedPageQuery,
+  counts: FeedPage['counts'],
+): FeedSelection {
   const { kinds, projects, hidden, unreadOnly } = filter;
   const otherProjects = projects.length === 0 ? [] : [...counts.keys()].filter((name) => !projects.includes(name));
 
   return {
     stepSize: STEP_SIZE,
+    knownArrivals,
     kinds: kinds.length === 0 ? undefined : kinds,
     excludedProjects: [...hidden, ...otherProjects],
     isSelected: unreadOnly ? createEditorUnreadTest(mark, reader) : undefined,

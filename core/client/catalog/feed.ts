@@ -9,7 +9,8 @@ import {
   selectEntryUpTo,
   type FeedRange,
   selectLastArrival,
-  scanArrivals,
+  scanArrivalPages,
+  selectArrivals,
   selectStoredSequences,
 } from '../../machine/cache-db/feed-queries';
 import { type Backlog, selectBacklogs } from '../../machine/cache-db/import-queries';
@@ -20,9 +21,10 @@ import { type EntryKind, toEntryType } from '../../model/entry/entry-kind';
 import { ENTRY_TYPES } from '../../model/entry/entry-types';
 import { type ArrivedEntry, getFeedSequence, toArrivedEntry } from '../../model/entry/read-mark';
 import { isRuleEntryId } from '../../model/entry/rule-id';
-import type { Lifecycle } from '../../model/lifecycle/lifecycle';
+import type { Lifecycle, Versions } from '../../model/lifecycle/lifecycle';
 import type { ReceivedView } from '../../reading/view/entry-view';
 import type { CatalogSource } from './catalog-source';
+import type { KnownArrivals, PlacedEntries } from './known-arrivals';
 
 export interface FeedQuery {
   readonly afterSequence?: number | undefined;
@@ -42,6 +44,8 @@ export interface FeedQuery {
   readonly isEnough?: ((entries: readonly ArrivedEntry[]) => boolean) | undefined;
   /** SQLite blocks the thread that all extensions share, so the editor reads this many positions at a time. */
   readonly stepSize?: number | undefined;
+  /** What earlier scans of the same cache have found. */
+  readonly knownArrivals?: KnownArrivals | undefined;
 }
 
 export interface Feed<Entry extends ArrivedEntry = ReceivedView> {
@@ -59,17 +63,15 @@ function toArrival({ versions, news }: Lifecycle): ArrivedEntry {
 }
 
 /**
- * Lists the entries that the feed shows at this version's position: the version's entry, and those that it has
+ * Lists the entries that the feed shows at a version's position: the version's entry, and those that it has
  * replaced.
  */
-function listPlacedEntries(source: CachedVersions, row: CachedEntry): ArrivedEntry[] {
-  const versions = source.loadVersions(row);
-  if (versions === undefined) return [];
+function listPlacedEntries(source: CachedVersions, versions: Versions, sequence: number): ArrivedEntry[] {
   const lifecycle = source.lifecycles.describe(versions);
   return [lifecycle, ...source.lifecycles.listPredecessors(lifecycle)]
     .filter(({ news, shown, fields }) => news !== undefined || (isRuleEntryId(shown.id) && fields.dormant !== true))
     .map(toArrival)
-    .filter((entry) => getFeedSequence(entry) === row.entry.sequence);
+    .filter((entry) => getFeedSequence(entry) === sequence);
 }
 
 /** One pass through the log, from its end. */
@@ -139,12 +141,37 @@ class FeedScan {
     return listsReplaced !== true || (isSelected !== undefined && !isSelected(successor));
   }
 
+  /** Yields what the feed shows at each position, newest first. Loads only the versions that aren't known. */
+  private *scanPlaces(sql: Sqlite, source: CachedVersions, range: FeedRange): Generator<PlacedEntries> {
+    const { knownArrivals } = this.query;
+    knownArrivals?.validate(sql);
+    for (const page of scanArrivalPages(sql, range)) {
+      const unknownPlaces = page.filter((place) => knownArrivals?.find(place) === undefined);
+      const rows = new Map(selectArrivals(sql, unknownPlaces).map((row) => [row.entry.sequence, row]));
+      for (const place of page) {
+        const row = rows.get(place.sequence);
+        const placed = row === undefined ? knownArrivals?.find(place) : this.describePlace(source, row);
+        if (placed !== undefined) yield placed;
+      }
+    }
+  }
+
+  private describePlace(source: CachedVersions, row: CachedEntry): PlacedEntries | undefined {
+    const versions = source.loadVersions(row);
+    if (versions === undefined) return undefined;
+    const { sequence, received_at } = row.entry;
+    const entries = listPlacedEntries(source, versions, sequence);
+    const placed = { sequence, newestId: row.newestId, receivedMs: Date.parse(received_at), entries };
+    this.query.knownArrivals?.add(placed, versions, source);
+    return placed;
+  }
+
   private addArrivals(sql: Sqlite, range: FeedRange): void {
     const { kinds, since, isSelected, limit } = this.query;
     const source = new CachedVersions(sql, { nowMs: Date.now() });
-    for (const row of scanArrivals(sql, range)) {
-      if (this.arrivals.length > limit || Date.parse(row.entry.received_at) < (since?.getTime() ?? 0)) break;
-      for (const entry of listPlacedEntries(source, row)) {
+    for (const { receivedMs, entries } of this.scanPlaces(sql, source, range)) {
+      if (this.arrivals.length > limit || receivedMs < (since?.getTime() ?? 0)) break;
+      for (const entry of entries) {
         const isWantedKind = kinds === undefined || kinds.includes(entry.kind);
         const isMatch = isWantedKind && (isSelected === undefined || isSelected(entry));
         if (isMatch && !this.isCovered(source, entry)) this.arrivals.push(entry);

@@ -27,22 +27,53 @@ export function selectLastArrival(sql: Sqlite, upToSequence: number): number {
   return Number(sql.all(query, upToSequence)[0]?.['sequence'] ?? 0);
 }
 
-/** Yields the versions that may have brought news, newest first. Reads only as many pages as the caller consumes. */
-export function* scanArrivals(sql: Sqlite, range: FeedRange): Generator<CachedEntry> {
+/** A version, without its text. */
+export interface ArrivalPlace extends Pick<CachedEntry, 'newestId'> {
+  readonly sequence: number;
+}
+
+/** Yields pages of the versions that may have brought news, newest first. Reads only as many as the caller consumes. */
+export function* scanArrivalPages(sql: Sqlite, range: FeedRange): Generator<readonly ArrivalPlace[]> {
   const { afterSequence, upToSequence, types, origin, excludedOrigins = [] } = range;
   // An entry may replace one of another type.
-  const query = `select ${CACHED_ENTRY_COLUMNS} ${fromIndex('arrivals')} and sequence > ? and sequence < ?
+  const query = `select sequence, newest ${fromIndex('arrivals')} and sequence > ? and sequence < ?
     and origin = coalesce(?, origin) and origin not in (select value from json_each(?))
     and (type in (select value from json_each(?)) or instr(line, '${REPLACES_MARKER}'))
     order by sequence desc limit ${PAGE_SIZE}`;
   const filterValues = [origin ?? null, JSON.stringify(excludedOrigins), JSON.stringify(types)];
   for (let beforeSequence = upToSequence + 1; ;) {
-    const page = sql.all(query, afterSequence, beforeSequence, ...filterValues).map(toCachedEntry);
-    yield* page;
+    const page = sql.all(query, afterSequence, beforeSequence, ...filterValues).map(({ sequence, newest }) => ({
+      sequence: Number(sequence),
+      newestId: newest === null ? undefined : String(newest),
+    }));
+    yield page;
     if (page.length < PAGE_SIZE) return;
-    beforeSequence = page.at(-1)?.entry.sequence ?? 0;
+    beforeSequence = page.at(-1)?.sequence ?? 0;
   }
 }
+
+/** Loads the versions at some places, newest first. */
+export function selectArrivals(sql: Sqlite, places: readonly ArrivalPlace[]): CachedEntry[] {
+  const query = `select ${CACHED_ENTRY_COLUMNS} from entries where sequence in (select value from json_each(?))
+    order by sequence desc`;
+  return sql.all(query, JSON.stringify(places.map(({ sequence }) => sequence))).map(toCachedEntry);
+}
+
+/** Like {@link scanArrivalPages}, but yields each version with its text. */
+export function* scanArrivals(sql: Sqlite, range: FeedRange): Generator<CachedEntry> {
+  for (const page of scanArrivalPages(sql, range)) yield* selectArrivals(sql, page);
+}
+
+export function countVersionsUpTo(sql: Sqlite, sequence: number): number {
+  // SQLite counts a whole table without visiting its rows.
+  const query = 'select (select count(*) from entries) - (select count(*) from entries where sequence > ?) count';
+  return Number(sql.all(query, sequence)[0]?.['count']);
+}
+
+/** Whether a version after a position may have a `Replaces` field. */
+export const hasClaimAfter = (sql: Sqlite, sequence: number): boolean =>
+  sql.all(`select 1 from entries where sequence > ? and instr(line, '${REPLACES_MARKER}') limit 1`, sequence).length >
+  0;
 
 /** Selects the key of every version after a sequence number. */
 export const selectKeysAfter = (sql: Sqlite, sequence: number): string[] =>

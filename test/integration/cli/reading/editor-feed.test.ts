@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { DAY_MS } from '../../../../core/base/units';
 import { Catalog } from '../../../../core/client/catalog/catalog';
+import { KnownArrivals } from '../../../../core/client/catalog/known-arrivals';
 import { projectPaths } from '../../../../core/client/project/project-directory';
 import { formatLocalDay } from '../../../../core/model/context-files/entry-input';
 import { addBacklogMark, BACKLOG_TOOL_SUFFIX } from '../../../../core/model/entry/backlog';
@@ -15,6 +16,7 @@ import { type BurstRow, FeedModel, WHOLE_FEED } from '../../../../extension/feed
 import { type FeedPage, type FeedPageQuery, loadFeedPage } from '../../../../extension/feed/feed-page';
 import { createRuleEntry, publishProjects } from '../../../support/adoption-entries';
 import { type HubProcess, startHub } from '../../../support/hub-process';
+import { operate } from '../../../support/people';
 import { removeTempDirs } from '../../../support/processes';
 import { type CliProject, connect, newProject } from '../../../support/projects';
 import { story } from '../../../support/story';
@@ -199,5 +201,35 @@ story("the editor's feed and Projects view", () => {
       (await open().listContents('split')).map(([category]) => category),
       ['decision'],
     );
+  });
+
+  it('loads only the unread entries that have changed since the last page, with the same result', async () => {
+    const knownArrivals = new KnownArrivals();
+    let previous = await load({}, { knownArrivals });
+    const countLoaded = async (): Promise<number> => {
+      await output(web, 'sync');
+      const page = await load({}, { knownArrivals });
+      assert.deepEqual(page, await load());
+      const previousEntries = new Set(previous.unread);
+      previous = page;
+      return page.unread.filter((entry) => entry.origin === 'busy' && !previousEntries.has(entry)).length;
+    };
+    const share = (entry: PublishedEntry): Promise<unknown> => publishProjects(hub, [['busy', [entry]]]);
+
+    await share(create('added'));
+    assert.equal(await countLoaded(), 1);
+    await share(create('edited', { supersedes: 'busy-3' }));
+    assert.equal(await countLoaded(), 1);
+
+    await share(create('successor', {}, '\n\n**Status**: Proposed\n\n**Replaces**: (busy-4)'));
+    await countLoaded();
+    await share(create('accepted', { supersedes: 'successor' }, '\n\n**Replaces**: (busy-4)'));
+    await countLoaded();
+    await share(create('undone', { supersedes: 'accepted' }));
+    await countLoaded();
+    await share(create('edited-again', { supersedes: 'edited' }));
+    await countLoaded();
+    await operate(hub, 'hide', 'busy/edited-again', '--reason', 'A mistake');
+    await countLoaded();
   });
 });

@@ -1,0 +1,65 @@
+/**
+ * Remembers the feed's rows from one scan to the next. The editor counts the unread entries whenever one arrives, and
+ * would otherwise load thousands of entries for that. It keeps no text of any entry.
+ */
+
+import { selectSyncProgress } from '../../machine/cache-db/entry-cache';
+import {
+  type ArrivalPlace,
+  countVersionsUpTo,
+  hasClaimAfter,
+  selectEntryUpTo,
+} from '../../machine/cache-db/feed-queries';
+import type { CachedVersions } from '../../machine/cache-db/version-source';
+import type { Sqlite } from '../../machine/database/sqlite';
+import type { ArrivedEntry } from '../../model/entry/read-mark';
+import { getDeclaredStage } from '../../model/entry/status';
+import { REPLACES_MARKER } from '../../model/fields/markers';
+import { isDraft, type Version, type Versions } from '../../model/lifecycle/lifecycle';
+
+/** What the feed shows at one version's position. */
+export interface PlacedEntries extends ArrivalPlace {
+  readonly receivedMs: number;
+  readonly entries: readonly ArrivedEntry[];
+}
+
+/** A draft expires, and a retirement or a replacement depends on the other entry. */
+const mayChangeByItself = (version: Version): boolean =>
+  isDraft(version) || getDeclaredStage(version) === 'obsolete' || version.content.includes(REPLACES_MARKER);
+
+export class KnownArrivals {
+  private readonly placedBySequence = new Map<number, PlacedEntries>();
+  private epoch: string | undefined;
+  private lastSequence = 0;
+  private versionCount = 0;
+
+  /**
+   * Forgets everything if an earlier version was removed or added, or if a new one may replace any entry. Call this at
+   * the start of each transaction.
+   */
+  validate(sql: Sqlite): void {
+    const epoch = selectSyncProgress(sql)?.epoch;
+    const isValid =
+      this.placedBySequence.size > 0 &&
+      epoch === this.epoch &&
+      countVersionsUpTo(sql, this.lastSequence) === this.versionCount &&
+      !hasClaimAfter(sql, this.lastSequence);
+    if (!isValid) this.placedBySequence.clear();
+
+    this.epoch = epoch;
+    this.lastSequence = selectEntryUpTo(sql, Number.MAX_SAFE_INTEGER)?.sequence ?? 0;
+    this.versionCount = countVersionsUpTo(sql, this.lastSequence);
+  }
+
+  /** @returns undefined if the version isn't known, or if its entry has got a new version since */
+  find({ sequence, newestId }: ArrivalPlace): PlacedEntries | undefined {
+    const placed = this.placedBySequence.get(sequence);
+    return placed?.newestId === newestId ? placed : undefined;
+  }
+
+  /** Remembers a position, if only a new version of its own entry can change it. */
+  add(placed: PlacedEntries, versions: Versions, source: CachedVersions): void {
+    if (versions.some(mayChangeByItself) || source.listClaimants(versions).length > 0) return;
+    this.placedBySequence.set(placed.sequence, placed);
+  }
+}
