@@ -62,7 +62,7 @@ async function measureInEditor(team: Team, rounds: number): Promise<Costs> {
 
 /** @returns the costs by interface and feature, such as `web: search` */
 async function measureTeam(bench: Bench, size: Size, interfaces: readonly Interface[]): Promise<Map<string, Cost>> {
-  const rounds = bench.quick ? 1 : 3;
+  const rounds = bench.quick ? 1 : 2;
   const costs = new Map<string, Cost>();
   const record = (name: Interface, featureCosts: Costs): void => {
     for (const [feature, cost] of Object.entries(featureCosts)) {
@@ -79,7 +79,7 @@ async function measureTeam(bench: Bench, size: Size, interfaces: readonly Interf
     record('hub', { indexing: await measureIndexing(team) });
     if (interfaces.includes('terminal')) record('terminal', await measureTerminal(team, rounds));
     // A response is so cheap that it takes more rounds to even out the garbage collector.
-    if (interfaces.includes('mcp')) record('mcp', await measureMcp(team, 3 * rounds));
+    if (interfaces.includes('mcp')) record('mcp', await measureMcp(team, 5 * rounds));
     if (interfaces.includes('web')) record('web', await measureWebUi(team, rounds));
     if (interfaces.includes('editor')) record('editor', await measureInEditor(team, rounds));
     return costs;

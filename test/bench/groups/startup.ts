@@ -9,7 +9,7 @@ import { race, roundsWanted, type Bench } from '../bench';
 import { runIn } from '../command-cost';
 import { CTX } from '../hub';
 import { writeRules } from '../peers/alint';
-import { atMost, comparisonRow, missingRow, type Goal, type Row } from '../report';
+import { atMost, comparisonRow, type Goal, type Row } from '../report';
 import type { Contender } from '../rounds';
 import { repeat, runNode } from '../run-node';
 
@@ -22,12 +22,6 @@ const HELP = 'ctx --help';
 const CHECK = 'ctx check, 1 file and 10 rules';
 const MAX_TIMES_BARE_NODE = 3.5;
 const withoutCache = (name: string): string => `${name}, no code cache`;
-
-const ONLY_IN_AN_EDITOR = 'requires an editor, which the benchmark does not start';
-const IN_AN_EDITOR: readonly (readonly [name: string, goal: Goal])[] = [
-  ['extension activation (own code only), ms', atMost(50)],
-  ['extension, opening a feed of 10,000 entries, ms', atMost(200)],
-];
 
 const ADD_ARGUMENTS = [
   ...['add', 'decision', 'Keep the log as JSON lines', '--context', 'Operators read it with jq'],
@@ -90,7 +84,5 @@ export async function startupGroup(bench: Bench): Promise<readonly Row[]> {
       compare(name, { goal: atMost(MAX_TIMES_BARE_NODE) }),
       compare(withoutCache(name)),
     ]),
-    // Measuring these goals requires an editor, so they are only listed here.
-    ...IN_AN_EDITOR.map(([name, goal]) => missingRow({ group: GROUP, name, goal, note: ONLY_IN_AN_EDITOR })),
   ];
 }

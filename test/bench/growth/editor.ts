@@ -6,6 +6,8 @@ import { ctxHome } from '../../../core/machine/files/platform';
 import { Driver } from '../../integration/extension/support/driver';
 import { lastPrompt } from '../../integration/extension/support/new-decision';
 import { openWorkbench, type WorkbenchOptions } from '../../integration/extension/support/workbench';
+import { logFile } from '../../support/hub-log';
+import { until } from '../../support/processes';
 import { type Client, type Cost, type Costs, listProcesses, measure, measureRounds, waitUntilIdle } from './meter';
 import { BUSY_TITLE, type Team, texts } from './team';
 
@@ -28,8 +30,12 @@ export async function measureEditor(
       await window.connected();
     });
     await window.openFeed();
+
     await waitUntilIdle(EXTENSION_HOST.listPids(), EXTENSION_HOST.quietMs);
-    return { 'first sync': firstSync, ...(await useWindow(team, window, rounds)) };
+    return {
+      'first sync': firstSync,
+      ...(await useWindow(team, window, rounds)),
+    };
   } finally {
     await workbench.close();
   }
@@ -38,6 +44,7 @@ export async function measureEditor(
 function useWindow(team: Team, window: Driver, rounds: number): Promise<Costs> {
   const { page, webview } = window;
   const use = (action: () => Promise<unknown>): Promise<Cost> => measure(team, EXTENSION_HOST, action);
+  const readLogSize = (): number => fs.statSync(logFile(team.hub.dataDir)).size;
   const closeEditors = async (): Promise<void> => {
     await window.palette('Close All Editors', 'View');
     await page.locator('iframe.webview').waitFor({ state: 'detached' });
@@ -55,8 +62,9 @@ function useWindow(team: Team, window: Driver, rounds: number): Promise<Costs> {
         await window.answer([['Enter a title', `Archive invoice ${round}`]]);
         await lastPrompt(window).waitFor();
         await page.keyboard.insertText('Auditors ask for it.');
+        const logSize = readLogSize();
         await page.keyboard.press('Enter');
-        await window.status(new RegExp(`Shared as .*invoice ${round}`));
+        await until('the hub has the entry', () => readLogSize() > logSize);
       }),
     'status, when an entry arrives': (round) => use(() => team.receive(`Clock ${round} drifts\n\nBy a minute a week.`)),
     'For you, when a mention arrives': (round) =>
