@@ -32,6 +32,7 @@ import { userHome } from '../../core/machine/files/platform';
 import { findRepositoryRoot } from '../../core/machine/git/repository';
 import { COLOR_CODES_NOTICE, losesColorCodes } from '../../core/model/context-files/entry-input';
 import { ENTRY_TYPES, FLAG_KINDS } from '../../core/model/entry/entry';
+import { ENTRY_KINDS, toEntryType } from '../../core/model/entry/entry-kind';
 import { escapeLine, toSingleLine } from '../../core/model/entry/untrusted-text';
 import {
   type CustomFieldName,
@@ -84,6 +85,9 @@ const RECENT_INPUT = {
 /** How many recent entries are checked for a newer version. About this many entries fit in a result. */
 const MAX_CHECKED_SOURCES = 100;
 
+/** How many of the hub's recent entries are loaded. Even short ones fill a result. */
+const MAX_RECENT_ENTRIES = 200;
+
 const OLDER_ENTRIES_NOTICE =
   'Older entries from other projects were not checked. Find them with search_team_knowledge.';
 
@@ -103,9 +107,16 @@ async function runRecentTool(
   knowledgeBase: KnowledgeBase,
 ): Promise<string> {
   const { catalog, freshnessNotice, isOffline, connectionProblem } = await knowledgeBase.open(folder);
-  const { entries, isPartial } = await catalog.list({ types: type && [type] }, 'in effect');
-  const recentEntries = selectRecent(entries, Date.now() - days * DAY_MS);
-  const footer = freshnessNotice + (isPartial ? ` ${OLDER_ENTRIES_NOTICE}` : '');
+  const since = new Date(Date.now() - days * DAY_MS);
+  const kinds = type && ENTRY_KINDS.filter((kind) => toEntryType(kind) === type);
+  // The list reports an unusable cache itself, and still has the local entries.
+  const news = await catalog
+    .scanFeed({ since, kinds, listsReplaced: true, limit: MAX_RECENT_ENTRIES })
+    .catch(onHubError(() => undefined));
+  const receivedSequences = news?.entries.map(({ sequence }) => sequence);
+  const { entries } = await catalog.list({ types: type && [type], receivedSequences }, 'in effect');
+  const recentEntries = selectRecent(entries, since.getTime());
+  const footer = freshnessNotice + (news?.hasMore === true ? ` ${OLDER_ENTRIES_NOTICE}` : '');
   const hasSyncFailed = isOffline && connectionProblem === undefined;
   if (recentEntries.length === 0 && hasSyncFailed) return `Couldn't check for new entries. ${footer}`;
   if (recentEntries.length === 0) return `Nothing new in ${days} days. ${footer}`;

@@ -1,6 +1,13 @@
 /** Lists a project's local entries and the entries that it has received. */
 
-import { selectNewestEntries, hasOlderEntries } from '../../machine/cache-db/queries';
+import {
+  type CachedEntry,
+  type CacheView,
+  hasOlderEntries,
+  selectEntriesAt,
+  selectNewestEntries,
+} from '../../machine/cache-db/queries';
+import type { Sqlite } from '../../machine/database/sqlite';
 import { hasHeadingEntries } from '../../model/context-files/parse';
 import { compareNewestFirst, getIdTime } from '../../model/entry/entry-time';
 import { ENTRY_TYPES } from '../../model/entry/entry-types';
@@ -38,13 +45,18 @@ export function sortInFileOrder(entries: readonly IndexedEntry[], paths: Project
   });
 }
 
+function selectReceived(sql: Sqlite, view: CacheView, query: EntryQuery): CachedEntry[] {
+  if (query.receivedSequences !== undefined) return selectEntriesAt(sql, view, query.receivedSequences);
+  return selectNewestEntries(sql, view, query.includesOlder, toSearchFilter(query));
+}
+
 /**
  * Lists the entries that match a query. It reads the local and the received entries, drops those whose text rules them
  * out, describes the rest, adds the rules that `rules` asks for, and then applies the query's filters and its limit.
  */
 export async function listEntries(source: CatalogSource, query: EntryQuery, rules?: RuleMode): Promise<Listing> {
   const { paths, project } = source.options;
-  const { includesOlder = false, limit, isCandidate } = query;
+  const { includesOlder = false, receivedSequences, limit, isCandidate } = query;
   const isMatch = createEntryTest(query, project);
   // Describing an entry is slow, so a query may bring a quick test of the text. Without one, every text passes.
   const textMayMatch = (readText: () => string): boolean => isCandidate === undefined || isCandidate(readText());
@@ -53,7 +65,7 @@ export async function listEntries(source: CatalogSource, query: EntryQuery, rule
 
   return source.read(query, ({ sql, view, localEntries, hasOtherText, describeLocal, describeReceived }) => {
     const hasReceived = sql !== undefined && query.source !== 'local';
-    const rows = hasReceived ? selectNewestEntries(sql, view, includesOlder, toSearchFilter(query)) : [];
+    const rows = hasReceived ? selectReceived(sql, view, query) : [];
 
     // The quick test can't rule out an entry that may be shown with another text than the tested one. A local entry may
     // be shown with a teammate's newer version, and a received draft with the entry's last version that isn't a draft.
@@ -65,7 +77,7 @@ export async function listEntries(source: CatalogSource, query: EntryQuery, rule
     const entries = mergeRules(views).filter(isMatch);
     return {
       entries: limit === undefined ? entries : sortNewestFirst(entries).slice(0, limit),
-      isPartial: hasReceived && !includesOlder && hasOlderEntries(sql, view),
+      isPartial: hasReceived && !includesOlder && receivedSequences === undefined && hasOlderEntries(sql, view),
     };
   });
 }

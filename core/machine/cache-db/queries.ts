@@ -102,6 +102,13 @@ export function selectNewestEntries(
   return sql.all(query, ...values).map(toCachedEntry);
 }
 
+/** Selects those of some versions that the view has, in log order. */
+export function selectEntriesAt(sql: Sqlite, view: CacheView, sequences: readonly number[]): CachedEntry[] {
+  const listed = '(select value sequence from json_each(?)) cross join entries using (sequence)';
+  const query = `select ${CACHED_ENTRY_COLUMNS} from ${listed} where ${buildViewCondition(view)} order by sequence`;
+  return sql.all(query, JSON.stringify(sequences), ...getViewValues(view)).map(toCachedEntry);
+}
+
 /** Whether there are entries that {@link selectNewestEntries} leaves out by default, other than older versions. */
 export function hasOlderEntries(sql: Sqlite, view: CacheView): boolean {
   const exportedQuery = 'select 1 from copied where copied.type = entries.type and copied.sequence = entries.sequence';
@@ -256,7 +263,7 @@ export function selectAmbiguousIds(
 }
 
 /** Returns a query's only column, which is far quicker to pass as one JSON array than row by row. */
-function selectSequences(sql: Sqlite, clauses: string, ...values: readonly SqlValue[]): number[] {
+export function selectSequences(sql: Sqlite, clauses: string, ...values: readonly SqlValue[]): number[] {
   const [row] = sql.all(`select json_group_array(sequence) list ${clauses}`, ...values);
   return JSON.parse(String(row?.['list'])) as number[];
 }

@@ -58,6 +58,8 @@ export interface EntryQuery extends Filters {
    * export in `.context/hub/received/`. A search always includes all.
    */
   readonly includesOlder?: boolean | undefined;
+  /** Makes a list include only the received versions with these sequence numbers, instead of the newest ones. */
+  readonly receivedSequences?: readonly number[] | undefined;
   /**
    * A quick test that lets a list skip entries before the slow work of describing them. This only saves time: the list
    * may still have entries whose text fails the test, so the caller must check the result itself.
