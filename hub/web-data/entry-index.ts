@@ -330,7 +330,9 @@ export class EntryIndex {
     const { receivedEntries, marks } = parseLogLines(lines);
     const entries = skipWithheldVersions(receivedEntries, withheld);
     const applying = this.cache.applyBatch({ afterSequence, entries, marks, cursor });
-    return marks.length === 0 ? applying : applying.finally(() => this.projectIndex.clear());
+    // A reply changes nothing that a project's index shows.
+    const hasOnlyReplies = marks.every(({ kind }) => kind === 'reply');
+    return hasOnlyReplies ? applying : applying.finally(() => this.projectIndex.clear());
   }
 
   backfill(lines: Uint8Array, withheld: readonly WithheldVersion[] = []): Promise<void> {

@@ -46,6 +46,15 @@ describe('web UI entry index', () => {
     for (const other of others) assert.deepEqual((await index.entry(parse(other), false, {})).citations, []);
   });
 
+  it("doesn't load a project again for a reply", async () => {
+    const index = await indexOf(line(1));
+    const { rows } = await index.project('shop', {});
+    const mark = { kind: 'unflagged', origin: 'shop', type: 'decision', ids: [], reply: { to: 'e-1' } } as const;
+    await index.indexLines(1, { sequence: 2, digest }, line(2, { mark }));
+    assert.equal((await index.list({ q: '', after: 0 }, {})).rows[0]?.reply_count, 1);
+    assert.equal((await index.project('shop', {})).rows, rows);
+  });
+
   it('lists an entry first for the number of any of its versions, if the reader and the filters allow it', async () => {
     const index = await indexOf(
       line(1, { content: 'Retry twice' }),
