@@ -10,11 +10,10 @@ import {
   type FeedRange,
   selectLastArrival,
   scanArrivalPages,
-  selectArrivals,
   selectStoredSequences,
 } from '../../machine/cache-db/feed-queries';
 import { type Backlog, selectBacklogs } from '../../machine/cache-db/import-queries';
-import type { CachedEntry } from '../../machine/cache-db/queries';
+import { type CachedEntry, selectRows } from '../../machine/cache-db/queries';
 import { CachedVersions } from '../../machine/cache-db/version-source';
 import type { Sqlite } from '../../machine/database/sqlite';
 import { type EntryKind, toEntryType } from '../../model/entry/entry-kind';
@@ -146,11 +145,11 @@ class FeedScan {
     const { knownArrivals } = this.query;
     knownArrivals?.validate(sql);
     for (const page of scanArrivalPages(sql, range)) {
-      const unknownPlaces = page.filter((place) => knownArrivals?.find(place) === undefined);
-      const rows = new Map(selectArrivals(sql, unknownPlaces).map((row) => [row.entry.sequence, row]));
-      for (const place of page) {
-        const row = rows.get(place.sequence);
-        const placed = row === undefined ? knownArrivals?.find(place) : this.describePlace(source, row);
+      const unknownSequences = page.filter((sequence) => knownArrivals?.find(sequence) === undefined);
+      const rows = new Map(selectRows(sql, unknownSequences).map((row) => [row.entry.sequence, row]));
+      for (const sequence of page) {
+        const row = rows.get(sequence);
+        const placed = row === undefined ? knownArrivals?.find(sequence) : this.describePlace(source, row);
         if (placed !== undefined) yield placed;
       }
     }
@@ -161,8 +160,8 @@ class FeedScan {
     if (versions === undefined) return undefined;
     const { sequence, received_at } = row.entry;
     const entries = listPlacedEntries(source, versions, sequence);
-    const placed = { sequence, newestId: row.newestId, receivedMs: Date.parse(received_at), entries };
-    this.query.knownArrivals?.add(placed, versions, source);
+    const placed = { receivedMs: Date.parse(received_at), entries };
+    this.query.knownArrivals?.add(sequence, placed, versions, source);
     return placed;
   }
 

@@ -5,10 +5,10 @@
 
 import { selectSyncProgress } from '../../machine/cache-db/entry-cache';
 import {
-  type ArrivalPlace,
   countVersionsUpTo,
   hasClaimAfter,
   selectEntryUpTo,
+  selectSupersededSince,
 } from '../../machine/cache-db/feed-queries';
 import type { CachedVersions } from '../../machine/cache-db/version-source';
 import type { Sqlite } from '../../machine/database/sqlite';
@@ -18,7 +18,7 @@ import { REPLACES_MARKER } from '../../model/fields/markers';
 import { isDraft, type Version, type Versions } from '../../model/lifecycle/lifecycle';
 
 /** What the feed shows at one version's position. */
-export interface PlacedEntries extends ArrivalPlace {
+export interface PlacedEntries {
   readonly receivedMs: number;
   readonly entries: readonly ArrivedEntry[];
 }
@@ -34,8 +34,8 @@ export class KnownArrivals {
   private versionCount = 0;
 
   /**
-   * Forgets everything if an earlier version was removed or added, or if a new one may replace any entry. Call this at
-   * the start of each transaction.
+   * Forgets the entries that have got a new version. Forgets everything if an earlier version was removed or added, or
+   * if a new one may replace any entry. Call this at the start of each transaction.
    */
   validate(sql: Sqlite): void {
     const epoch = selectSyncProgress(sql)?.epoch;
@@ -45,21 +45,20 @@ export class KnownArrivals {
       countVersionsUpTo(sql, this.lastSequence) === this.versionCount &&
       !hasClaimAfter(sql, this.lastSequence);
     if (!isValid) this.placedBySequence.clear();
+    else for (const sequence of selectSupersededSince(sql, this.lastSequence)) this.placedBySequence.delete(sequence);
 
     this.epoch = epoch;
     this.lastSequence = selectEntryUpTo(sql, Number.MAX_SAFE_INTEGER)?.sequence ?? 0;
     this.versionCount = countVersionsUpTo(sql, this.lastSequence);
   }
 
-  /** @returns undefined if the version isn't known, or if its entry has got a new version since */
-  find({ sequence, newestId }: ArrivalPlace): PlacedEntries | undefined {
-    const placed = this.placedBySequence.get(sequence);
-    return placed?.newestId === newestId ? placed : undefined;
+  find(sequence: number): PlacedEntries | undefined {
+    return this.placedBySequence.get(sequence);
   }
 
   /** Remembers a position, if only a new version of its own entry can change it. */
-  add(placed: PlacedEntries, versions: Versions, source: CachedVersions): void {
+  add(sequence: number, placed: PlacedEntries, versions: Versions, source: CachedVersions): void {
     if (versions.some(mayChangeByItself) || source.listClaimants(versions).length > 0) return;
-    this.placedBySequence.set(placed.sequence, placed);
+    this.placedBySequence.set(sequence, placed);
   }
 }

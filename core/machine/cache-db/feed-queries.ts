@@ -5,10 +5,9 @@
  */
 
 import { entryKey, type EntryType, type StoredEntry } from '../../model/entry/entry';
-import { REPLACES_MARKER } from '../../model/fields/markers';
 import type { Sqlite } from '../database/sqlite';
-import { fromIndex } from './partial-indexes';
-import { type CachedEntry, CACHED_ENTRY_COLUMNS, toCachedEntry } from './queries';
+import { CLAIM_CONDITION, fromIndex } from './partial-indexes';
+import { type CachedEntry, CACHED_ENTRY_COLUMNS, selectRows, selectSequences, toCachedEntry } from './queries';
 import { parseStoredEntry } from './stored-line';
 
 const PAGE_SIZE = 100;
@@ -27,41 +26,29 @@ export function selectLastArrival(sql: Sqlite, upToSequence: number): number {
   return Number(sql.all(query, upToSequence)[0]?.['sequence'] ?? 0);
 }
 
-/** A version, without its text. */
-export interface ArrivalPlace extends Pick<CachedEntry, 'newestId'> {
-  readonly sequence: number;
-}
-
-/** Yields pages of the versions that may have brought news, newest first. Reads only as many as the caller consumes. */
-export function* scanArrivalPages(sql: Sqlite, range: FeedRange): Generator<readonly ArrivalPlace[]> {
+/**
+ * Yields the sequence numbers of the versions that may have brought news, newest first. Reads only as many pages as the
+ * caller consumes.
+ */
+export function* scanArrivalPages(sql: Sqlite, range: FeedRange): Generator<readonly number[]> {
   const { afterSequence, upToSequence, types, origin, excludedOrigins = [] } = range;
   // An entry may replace one of another type.
-  const query = `select sequence, newest ${fromIndex('arrivals')} and sequence > ? and sequence < ?
+  const query = `select sequence ${fromIndex('arrivals')} and sequence > ? and sequence < ?
     and origin = coalesce(?, origin) and origin not in (select value from json_each(?))
-    and (type in (select value from json_each(?)) or instr(line, '${REPLACES_MARKER}'))
+    and (type in (select value from json_each(?)) or ${CLAIM_CONDITION})
     order by sequence desc limit ${PAGE_SIZE}`;
   const filterValues = [origin ?? null, JSON.stringify(excludedOrigins), JSON.stringify(types)];
   for (let beforeSequence = upToSequence + 1; ;) {
-    const page = sql.all(query, afterSequence, beforeSequence, ...filterValues).map(({ sequence, newest }) => ({
-      sequence: Number(sequence),
-      newestId: newest === null ? undefined : String(newest),
-    }));
+    const page = selectSequences(sql, `from (${query})`, afterSequence, beforeSequence, ...filterValues);
     yield page;
     if (page.length < PAGE_SIZE) return;
-    beforeSequence = page.at(-1)?.sequence ?? 0;
+    beforeSequence = page.at(-1) ?? 0;
   }
-}
-
-/** Loads the versions at some places, newest first. */
-export function selectArrivals(sql: Sqlite, places: readonly ArrivalPlace[]): CachedEntry[] {
-  const query = `select ${CACHED_ENTRY_COLUMNS} from entries where sequence in (select value from json_each(?))
-    order by sequence desc`;
-  return sql.all(query, JSON.stringify(places.map(({ sequence }) => sequence))).map(toCachedEntry);
 }
 
 /** Like {@link scanArrivalPages}, but yields each version with its text. */
 export function* scanArrivals(sql: Sqlite, range: FeedRange): Generator<CachedEntry> {
-  for (const page of scanArrivalPages(sql, range)) yield* selectArrivals(sql, page);
+  for (const page of scanArrivalPages(sql, range)) yield* selectRows(sql, page);
 }
 
 export function countVersionsUpTo(sql: Sqlite, sequence: number): number {
@@ -70,10 +57,19 @@ export function countVersionsUpTo(sql: Sqlite, sequence: number): number {
   return Number(sql.all(query, sequence)[0]?.['count']);
 }
 
+/** Selects the earlier versions of the entries that have a version after a position. */
+export function selectSupersededSince(sql: Sqlite, sequence: number): number[] {
+  const laterEntries = 'select origin, coalesce(newest, id) from entries where sequence > ?';
+  return selectSequences(
+    sql,
+    `from entries where newest is not null and (origin, newest) in (${laterEntries})`,
+    sequence,
+  );
+}
+
 /** Whether a version after a position may have a `Replaces` field. */
 export const hasClaimAfter = (sql: Sqlite, sequence: number): boolean =>
-  sql.all(`select 1 from entries where sequence > ? and instr(line, '${REPLACES_MARKER}') limit 1`, sequence).length >
-  0;
+  sql.all(`select 1 from entries where sequence > ? and ${CLAIM_CONDITION} limit 1`, sequence).length > 0;
 
 /** Selects the key of every version after a sequence number. */
 export const selectKeysAfter = (sql: Sqlite, sequence: number): string[] =>

@@ -1,6 +1,10 @@
 /** Indexes that let a query skip the entries' text. */
 
+import { REPLACES_MARKER } from '../../model/fields/markers';
 import { ARRIVAL_CONDITION, IMPORT_CONDITION, IMPORT_KEY, RECEIVED_TIME } from './feed-conditions';
+
+/** Matches the versions that may have a `Replaces` field. */
+export const CLAIM_CONDITION = `instr(line, '${REPLACES_MARKER}')`;
 
 /**
  * An upgrade keeps these indexes, so give one a new name if its condition or columns change.
@@ -11,6 +15,7 @@ const INDEXES = {
   imports: { columns: `newest, ${IMPORT_KEY}, written, sequence, type, ${RECEIVED_TIME}`, condition: IMPORT_CONDITION },
   drafted: { columns: 'origin', condition: `instr(line, '"draft":')` },
   proposed: { columns: 'origin', condition: `standing = 'proposed'` },
+  claims: { columns: 'sequence', condition: CLAIM_CONDITION },
 } as const;
 
 type PartialIndex = keyof typeof INDEXES;

@@ -9,7 +9,6 @@ import { lazy } from '../../base/lazy';
 import { entryKey, type StoredEntry } from '../../model/entry/entry';
 import { getUtcTimestamp } from '../../model/entry/entry-time';
 import { MIRROR_TOOL_PREFIX } from '../../model/entry/mirror-meta';
-import { REPLACES_MARKER } from '../../model/fields/markers';
 import {
   isDraft,
   Lifecycles,
@@ -22,9 +21,8 @@ import { findReplacedReferences } from '../../model/lifecycle/references';
 import { repositoryClientName } from '../../model/protocol/roles';
 import type { Sqlite, SqlValue } from '../database/sqlite';
 import { selectVersion } from './feed-queries';
-import { fromIndex } from './partial-indexes';
+import { CLAIM_CONDITION, fromIndex } from './partial-indexes';
 import { CACHED_ENTRY_COLUMNS, type CachedEntry, toCachedEntry } from './queries';
-import { REPLACING_CONDITION } from './schema';
 
 /** The entries in the reader's own checkout, which take the place of their shared versions. */
 export interface CheckoutEntries {
@@ -208,7 +206,7 @@ export class CachedVersions implements VersionSource {
 
   /** Maps the key of each version that a `Replaces` field names to the versions that have the field. */
   private readonly indexClaimants = lazy(() => {
-    const rows = this.select(`indexed by replacing where ${REPLACING_CONDITION} and instr(line, '${REPLACES_MARKER}')`);
+    const rows = this.select(`where sequence in (select sequence from entries where ${CLAIM_CONDITION})`);
     const claimants = new Map<string, VersionName[]>();
     for (const claimant of [...(this.options.checkout?.listClaimants() ?? []), ...rows.map(({ entry }) => entry)]) {
       for (const { origin = claimant.origin, id } of findReplacedReferences(claimant.content)) {

@@ -141,17 +141,19 @@ describe("the cache's partial indexes", () => {
       const watched = { ...sql, all };
       selectImported(watched, selectBacklogs(watched, WHOLE_LOG), 'written', 5);
       assert.equal(scanArrivals(watched, WHOLE_LOG).next().done, false);
+      new CachedVersions(watched).listClaimed();
     });
-    assert.match(plans.join('\n'), /INDEX imports[^]*INDEX arrivals/);
-    assert.doesNotMatch(plans.join('\n'), /SCAN entries|rowid<|GROUP BY/);
+    assert.match(plans.join('\n'), /INDEX imports[^]*INDEX arrivals[^]*INDEX claims/);
+    assert.doesNotMatch(plans.join('\n'), /SCAN entries(?! USING (?:COVERING )?INDEX claims)|rowid<|GROUP BY/);
   });
 
   it("keep their definitions, because an upgrade doesn't create them again", async () => {
-    const query = "select name, sql from sqlite_master where name in ('arrivals', 'imports', 'drafted', 'proposed')";
+    const query =
+      "select name, sql from sqlite_master where name in ('arrivals', 'imports', 'drafted', 'proposed', 'claims')";
     const rows = (await cache.read((sql) => sql.all(query))) ?? [];
     assert.deepEqual(
       rows.map(({ name, sql }) => `${name} ${sha256Hex(String(sql).replaceAll(/\s+/g, ' ')).slice(0, 8)}`),
-      ['arrivals 471fe89d', 'imports aa5cf4dc', 'drafted 6ea72b5c', 'proposed fca414c7'],
+      ['arrivals 471fe89d', 'imports aa5cf4dc', 'drafted 6ea72b5c', 'proposed fca414c7', 'claims 0eb8a29e'],
     );
   });
 });
