@@ -113,7 +113,7 @@ export async function loadFeedPage(catalog: Catalog, query: FeedPageQuery): Prom
     afterSequence: Math.max(0, firstSequence),
     upToSequence: frozenAtSequence,
     limit: query.scanLimit,
-    isEnough: (entries) => fillsPage(entries.filter(belongsBelowUnread), query),
+    isEnough: createPageFullTest(query),
   });
   const unread = await loadUnread(catalog, query, { upToSequence: lastSequence, limit: MAX_UNREAD_COUNT });
   const unreadRows = unread
@@ -194,6 +194,18 @@ function fillsPage(entries: readonly ArrivedEntry[], layout: GroupLayout): boole
   const lastDayStart = news.findIndex((entry) => getArrivalDay(toArrival(entry)) === lastDay);
   const batches = listUnfoldedBatches(news.slice(0, lastDayStart), layout);
   return countFillingBatches(batches, layout) !== undefined;
+}
+
+/** Creates a function that tells whether a scan's entries so far fill the page. It sorts out each entry only once. */
+function createPageFullTest(query: FeedPageQuery): (entries: readonly ArrivedEntry[]) => boolean {
+  const belongsBelowUnread = createBelowUnreadTest(query);
+  const entriesBelowUnread: ArrivedEntry[] = [];
+  let seenCount = 0;
+  return (entries) => {
+    entriesBelowUnread.push(...entries.slice(seenCount).filter(belongsBelowUnread));
+    seenCount = entries.length;
+    return fillsPage(entriesBelowUnread, query);
+  };
 }
 
 /** Picks the first rows of each batch that is on the page, and of the folded tasks. */
