@@ -8,8 +8,8 @@ import * as vscode from 'vscode';
 import { getErrorMessage, onHubError } from '../../core/base/errors';
 import { SerialQueue } from '../../core/base/serial-queue';
 import { listHideNotices, loadReadMark, markHideNotices } from '../../core/client/cache/read-marks';
-import { KnownArrivals } from '../../core/client/catalog/known-arrivals';
 import {
+  KnownArrivals,
   markAnswersRead,
   markAsRead,
   markManyAsRead,

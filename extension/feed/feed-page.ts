@@ -4,7 +4,7 @@
  */
 
 import type { Catalog, Backlog, Feed } from '../../core/client/catalog/catalog';
-import type { KnownArrivals } from '../../core/client/catalog/known-arrivals';
+import type { KnownArrivals } from '../../core/client/catalog/user-feed';
 import { type ArrivedEntry, type ReadMark, type FeedReader, getFeedSequence } from '../../core/model/entry/read-mark';
 import { getImportKey } from '../../core/model/lifecycle/news';
 import type { ReceivedView } from '../../core/reading/view/entry-view';

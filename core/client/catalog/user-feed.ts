@@ -46,6 +46,7 @@ import { readConnection } from '../state/connection-file';
 import type { Backlog, CacheSummary, Catalog, FlagAnswer, MentionedEntry, OpenFlag, RepliedEntry } from './catalog';
 import type { FeedQuery, Feed } from './feed';
 import { loadForYou, markMentionsDone, refreshUnsubscribed } from './for-you';
+import { KnownArrivals } from './known-arrivals';
 
 export interface UserFeedQuery
   extends
@@ -396,4 +397,4 @@ const FLAG_ANSWERS: Readonly<Record<FlagAnswer['answer'], string>> = {
 export const describeFlagAnswer = ({ flag, answer, client }: Pick<FlagAnswer, 'flag' | 'answer' | 'client'>): string =>
   `You marked it as ${flag}, and ${toSafeName(getPersonName(client)) || 'another user'} ${FLAG_ANSWERS[answer]}.`;
 
-export { claimAnnouncements, getMentionStatePath, loadForYou, markMentionsDone, refreshUnsubscribed };
+export { claimAnnouncements, getMentionStatePath, KnownArrivals, loadForYou, markMentionsDone, refreshUnsubscribed };
