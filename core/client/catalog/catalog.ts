@@ -9,6 +9,7 @@
 
 import { compareNaturally } from '../../base/compare-naturally';
 import { HubError, onHubError } from '../../base/errors';
+import { lazy } from '../../base/lazy';
 import { type GuideView, parseGuideReference } from '../../documents/guides/guide';
 import { isPage } from '../../documents/guides/page-names';
 import { selectSyncProgress, type SyncProgress } from '../../machine/cache-db/entry-cache';
@@ -79,9 +80,10 @@ import { type Listing, sortInFileOrder, listEntries } from './list-entries';
 import { loadByReferences, toEntrySource } from './lookup-source';
 import { type ProjectContents, loadProjectContents, type Category } from './project-contents';
 import type { QueryAccess } from './query-access';
+import { RecordNames } from './record-names';
 import { loadRelatedEntries, type RelatedEntries } from './related-entries';
 import type { RuleMode } from './rule-entries';
-import { type FindNamed, listPipedIds, listShortIds, withUsableLabel, withUsableLabels } from './short-ids';
+import { listPipedIds, listShortIds, withUsableLabel, withUsableLabels } from './short-ids';
 import { listSequences } from './snapshot';
 
 export type { OpenFlag };
@@ -102,6 +104,7 @@ export async function countOpenFlags(connection: Connection, env: Env): Promise<
 
 export class Catalog {
   private readonly source: CatalogSource;
+  private readonly getRecordNames = lazy(() => new RecordNames(this.source));
 
   constructor(readonly options: CatalogOptions) {
     this.source = new CatalogSource(options);
@@ -212,7 +215,7 @@ export class Catalog {
 
   /** Chooses the shortest identifier of each entry, for a person to read and type. */
   listShortIds(entries: readonly EntryView[]): Promise<string[]> {
-    return listShortIds(this.project, entries, (prefixes) => this.findAll(prefixes), this.findNamed);
+    return listShortIds(this.project, entries, (prefixes) => this.findAll(prefixes), this.getRecordNames());
   }
 
   /** Like {@link listShortIds}, for one entry. */
@@ -223,18 +226,13 @@ export class Catalog {
 
   /** Prepares an entry for people, so that each name of its replacement, or of what it replaces, opens that entry. */
   withUsableLabels<E extends EntryView>(entry: E): Promise<E> {
-    return withUsableLabels(entry, this.project, this.findNamed);
+    return withUsableLabels(entry, this.project, this.getRecordNames());
   }
 
   /** Like {@link withUsableLabels}, for the relatives in a history. */
   withUsableRelatives(relatives: readonly RelatedEntry[]): Promise<RelatedEntry[]> {
-    return Promise.all(relatives.map((relative) => withUsableLabel(relative, this.project, this.findNamed)));
+    return Promise.all(relatives.map((relative) => withUsableLabel(relative, this.project, this.getRecordNames())));
   }
-
-  private readonly findNamed: FindNamed = async (name) => {
-    const [found] = await lookUpEntries(toEntrySource(this.source), [name], {}).catch(onHubError(() => []));
-    return found?.entry;
-  };
 
   /** Like {@link listShortIds}, for a script, which gets whole IDs. */
   listPipedIds(entries: readonly EntryView[]): string[] {

@@ -6,6 +6,7 @@ import { getRuleKey } from '../../model/entry/rule-id';
 import type { RelatedEntry } from '../../model/entry/stage';
 import { isDocument } from '../../model/entry/stage-notes';
 import { type EntryView, getEntryNumber, getShortName } from '../../reading/view/entry-view';
+import type { RecordNames } from './record-names';
 
 /** Shorter prefixes would soon stop being unique, because IDs start with the time. */
 export const MIN_PREFIX_LENGTH = 8;
@@ -34,28 +35,21 @@ function nameRecords(project: string, entries: readonly EntryView[]): ReadonlyMa
   );
 }
 
-/** Finds what a name means to the commands. An ambiguous name means nothing. */
-export type FindNamed = (name: string) => Promise<EntryView | undefined>;
-
-/** A checkout's file and the hub's version of it have the same number, but may have different IDs. */
-async function opensEntry(name: string, numberOrId: number | string, findNamed: FindNamed): Promise<boolean> {
-  const found = await findNamed(name);
-  return found !== undefined && (getEntryNumber(found) ?? found.id) === numberOrId;
-}
-
 /** Like {@link nameRecords}, but also avoids a label that a record outside the list has, such as one of another series. */
-async function nameRecordsSafely(project: string, entries: readonly EntryView[], findNamed: FindNamed) {
+async function nameRecordsSafely(project: string, entries: readonly EntryView[], checker: RecordNames) {
   const names = new Map(nameRecords(project, entries));
   for (const [entry, name] of names) {
+    const { label, origin = project } = entry;
     const fallback = getShortName({ ...entry, label: undefined }, project);
-    if (name === fallback) continue;
-    if (!(await opensEntry(name, getEntryNumber(entry) ?? entry.id, findNamed))) names.set(entry, fallback);
+    if (label === undefined || name === fallback) continue;
+    const isUsable = await checker.opens({ project: origin, label, numberOrId: getEntryNumber(entry) ?? entry.id });
+    if (!isUsable) names.set(entry, fallback);
   }
   return names;
 }
 
 /** What an entry's view says about another entry. */
-export interface Relative extends Pick<RelatedEntry, 'label' | 'number'> {
+interface Relative extends Pick<RelatedEntry, 'label' | 'number'> {
   readonly project?: string;
 }
 
@@ -66,11 +60,11 @@ export interface Relative extends Pick<RelatedEntry, 'label' | 'number'> {
 export async function withUsableLabel<R extends Relative>(
   relative: R,
   origin: string,
-  findNamed: FindNamed,
+  checker: RecordNames,
 ): Promise<R> {
   const { label, number, project = origin } = relative;
   if (label === undefined || number === undefined) return relative;
-  const isUsable = await opensEntry(`${project}/${label}`, number, findNamed);
+  const isUsable = await checker.opens({ project, label, numberOrId: number });
   return isUsable ? relative : { ...relative, label: undefined };
 }
 
@@ -78,10 +72,10 @@ export async function withUsableLabel<R extends Relative>(
 export async function withUsableLabels<E extends EntryView>(
   entry: E,
   project: string,
-  findNamed: FindNamed,
+  checker: RecordNames,
 ): Promise<E> {
   const check = <R extends Relative>(relative: R): Promise<R> =>
-    withUsableLabel(relative, entry.origin ?? project, findNamed);
+    withUsableLabel(relative, entry.origin ?? project, checker);
   return {
     ...entry,
     successor: entry.successor && (await check(entry.successor)),
@@ -108,9 +102,9 @@ export async function listShortIds(
   project: string,
   entries: readonly EntryView[],
   findAll: (prefixes: readonly string[]) => Promise<readonly EntryView[]>,
-  findNamed: FindNamed,
+  checker: RecordNames,
 ): Promise<string[]> {
-  const recordNames = await nameRecordsSafely(project, entries, findNamed);
+  const recordNames = await nameRecordsSafely(project, entries, checker);
   const unnumberedEntries = entries.filter(
     (entry) => !recordNames.has(entry) && getEntryNumber(entry) === undefined && entry.kind !== 'rule',
   );
