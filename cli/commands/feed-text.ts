@@ -4,6 +4,7 @@ import { groupBy } from '../../core/base/group-by';
 import { DAY_MS, pluralize } from '../../core/base/units';
 import type { Backlog, FlagAnswer, MentionedEntry, RepliedEntry } from '../../core/client/catalog/catalog';
 import { describeFlagAnswer, type UserFeed } from '../../core/client/catalog/user-feed';
+import { widenAngleBrackets, withoutBackticks } from '../../core/integrations/chat/chat-text';
 import { defuseForHost, quoteForHost } from '../../core/integrations/ci/host-markdown';
 import { formatLocalDay } from '../../core/model/context-files/entry-input';
 import { CLOCK_SKEW_LABEL } from '../../core/model/entry/clock-skew';
@@ -243,12 +244,7 @@ export function formatMentions(
   return lines.map((line) => `${line}\n`).join('');
 }
 
-/**
- * Quotes text for a chat. A zero-width space follows each `<`, because Slack reads `<!channel>` and `<address|text>`
- * even inside a code span. A backtick becomes an apostrophe, because Slack's code spans can't contain one.
- */
-const quoteForChat = (text: string): string =>
-  defuseForHost(quoteForHost(text.replaceAll('`', "'"))).replaceAll('<', '<\u200B');
+const quoteForChat = (text: string): string => defuseForHost(quoteForHost(widenAngleBrackets(withoutBackticks(text))));
 
 /**
  * Formats a digest, in which other people's text can't become a link, a mention or markup. Slack and Mattermost spell

@@ -84,7 +84,7 @@ story('the daily digest (needs jq and curl)', () => {
       '',
       '`shop`',
       '',
-      `- Learning: \`@\u200Bhere "Quotes" \\ <\u200B!channel> & a lone ' stay text\` · \`ada\` · \`ctx show 1\` · ${link}`,
+      `- Learning: \`@\u200Bhere "Quotes" \\ \uFF1C!channel\uFF1E & a lone ' stay text\` · \`ada\` · \`ctx show 1\` · ${link}`,
       '  `We saw it twice.`',
     ]);
   });

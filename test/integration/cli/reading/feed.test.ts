@@ -124,7 +124,7 @@ describe("a team's day (needs a terminal)", () => {
       const digest = await nora.print('feed', '--markdown', '--since', '7d', '--limit', '1');
       assert.match(
         digest,
-        /^- Decision: `@\u200Bhere <\u200B!channel> \[x\]\(https:\/\/example\.org\)[^`]*` · `\w+` · `ctx show \d+`$/m,
+        /^- Decision: `@\u200Bhere \uFF1C!channel\uFF1E \[x\]\(https:\/\/example\.org\)[^`]*` · `\w+` · `ctx show \d+`$/m,
       );
       assert.equal(await nora.print('feed', '--markdown', '--since', '2099-01-01'), '');
     });
