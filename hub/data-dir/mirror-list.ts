@@ -95,6 +95,8 @@ const storedMirrorSchema = mirrorSettingsSchema.extend({
   /** Missing until a pass has read the guides. */
   keptLines: keptLinesSchema.optional(),
   paused: z.boolean(),
+  /** Set from a resume until its first pass, which publishes again what the restore has lost. */
+  isResending: z.boolean().optional(),
   /** The node that runs it, while the nodes share their mirrors. */
   runner: z.string().optional(),
 });

@@ -2,6 +2,7 @@
 
 import * as z from 'zod';
 import { MAX_BATCH_ENTRIES } from '../../core/base/limits';
+import { addResentMark } from '../../core/model/entry/backlog';
 import type { StampedEntry } from '../../core/model/entry/entry';
 import { encodeJsonString } from '../../core/model/protocol/log-line';
 import { stampedFields } from '../../core/model/protocol/requests';
@@ -27,7 +28,7 @@ export async function importEntries(
   entries: readonly StampedEntry[],
 ): Promise<readonly ImportOutcome[]> {
   const stamp = (entry: StampedEntry): AcceptedEntry => ({ ...entry, content: encodeJsonString(entry.content) });
-  const results = await storeVersions(log.engine, await admitVersions(log, entries, { stamp }));
+  const results = await storeVersions(log.engine, await admitVersions(log, entries.map(addResentMark), { stamp }));
   return results.map((result) =>
     result.kind === 'refused' ? { kind: 'refused', reason: result.error.message } : { kind: result.kind },
   );

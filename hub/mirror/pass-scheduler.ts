@@ -241,6 +241,7 @@ export class PassScheduler {
       ...(stored.publisher === mirror.publisher && {
         baseline: pass.baseline,
         templateLines: pass.templateLines,
+        isResending: undefined,
       }),
     }));
     const { commit, publishedIds, retired, held, problems } = pass;

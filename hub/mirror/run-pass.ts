@@ -9,6 +9,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { HubError, onHubError } from '../../core/base/errors';
 import { MAX_BATCH_ENTRIES, MAX_CONTENT_BYTES } from '../../core/base/limits';
 import { DAY_MS, HOUR_MS, pluralize } from '../../core/base/units';
+import { addResentMark } from '../../core/model/entry/backlog';
 import type { PublishedEntry } from '../../core/model/entry/entry';
 import type { Baseline, StoredMirror } from '../data-dir/mirror-list';
 import { markEntries, OPERATOR } from '../engine/mark-entries';
@@ -64,14 +65,14 @@ function* splitIntoBatches(versions: readonly PublishedEntry[]): Generator<reado
  */
 async function publish(
   { hub, sharing }: PassContext,
-  { project, publisher }: StoredMirror,
+  { project, publisher, isResending }: StoredMirror,
   versions: readonly PublishedEntry[],
   { marks }: LineCounts,
   signal: AbortSignal,
 ): Promise<number> {
   const rejections: string[] = [];
   let storedCount = 0;
-  for (const batch of splitIntoBatches(versions)) {
+  for (const batch of splitIntoBatches(isResending === true ? versions.map(addResentMark) : versions)) {
     // The plan may republish what has just been retracted.
     if ((await hub.lines.count(project)).marks !== marks) break;
     signal.throwIfAborted();

@@ -6,6 +6,7 @@
  */
 
 import { HubError, onHubError } from '../../base/errors';
+import { addResentMark } from '../../model/entry/backlog';
 import type { Outbox } from '../outbox/outbox';
 import { OutdatedVersions } from '../outbox/outdated-versions';
 import type { Ledger } from '../outbox/share-ledger';
@@ -55,7 +56,7 @@ export async function assertNoLostEntries(
 
   // The log may have lost entries and then grown again, so resend the entry. Resending is idempotent, and the response
   // includes the entry's position. Ignore a failed resend, because a hub that rejects writes may still be readable.
-  const [result] = await session.publish([entry]).catch(onHubError(() => []));
+  const [result] = await session.publish([addResentMark(entry)]).catch(onHubError(() => []));
   if (result === undefined || !('sequence' in result)) return;
   const isStillInPlace = result.duplicate && result.sequence === sequence;
   if (!isStillInPlace) throw createLostEntryError(sequence);

@@ -10,6 +10,7 @@ import { v7 as uuid } from 'uuid';
 import { HubError } from '../../base/errors';
 import { isBlankRecord } from '../../documents/records/writing/outline';
 import { removeEntryComments } from '../../model/context-files/comments';
+import { addResentMark } from '../../model/entry/backlog';
 import { checkPublishedEntry, normalizeContent } from '../../model/entry/entry';
 import { getEntryKind } from '../../model/entry/entry-kind';
 import { isRuleEntryId } from '../../model/entry/rule-id';
@@ -283,6 +284,6 @@ export function planPublication({ type, content }: Change<'publish'>): Plan {
 }
 
 export const planResend = ({ entries }: Change<'resend'>): Plan => ({
-  steps: entries.map(toVersionStep),
+  steps: entries.map(addResentMark).map(toVersionStep),
   isResend: true,
 });

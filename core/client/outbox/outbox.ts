@@ -21,6 +21,7 @@ import { appendLines } from '../../machine/files/append-file';
 import { withLock } from '../../machine/files/file-lock';
 import { getFileStamp } from '../../machine/files/file-watch';
 import { sha256Hex } from '../../machine/files/sha256';
+import { addResentMark } from '../../model/entry/backlog';
 import type { Mark, PublishedEntry } from '../../model/entry/entry';
 import { isMergeTool } from '../../model/entry/stage';
 import { getDeclaredStage } from '../../model/entry/status';
@@ -496,7 +497,7 @@ export class Outbox {
 
       const entriesToResend: PublishedEntry[] = [];
       for (const { id, entry, dropped } of records) {
-        if (entry !== undefined && dropped !== true && !pendingById.has(id)) entriesToResend.push(entry);
+        if (entry !== undefined && dropped !== true && !pendingById.has(id)) entriesToResend.push(addResentMark(entry));
       }
 
       if (entriesToResend.length > 0) await startResend(this.folder);

@@ -11,6 +11,7 @@ import { groupBy } from '../../base/group-by';
 import { MAX_SYNC_IDS } from '../../base/limits';
 import { DAY_MS } from '../../base/units';
 import { sha256Hex } from '../../machine/files/sha256';
+import { addResentMark } from '../../model/entry/backlog';
 import { isEntryType, type PublishedEntry } from '../../model/entry/entry';
 import { type Salts, withSalt } from '../../model/entry/salts';
 import { getItemArgument } from '../../model/entry/shared-versions';
@@ -322,7 +323,7 @@ export class OutdatedVersions {
       // Only the author may approve sharing a secret, so don't resend another machine's text if it contains a secret.
       const hasSecret = findSecret(newerVersion.content) !== undefined;
       if (hasSecret) rejections.push(...entries.map((entry) => createRejection(entry, entry.id)));
-      else await this.outbox.add([buildRepetition(newerVersion, await readSalts(this.outbox.folder))]);
+      else await this.outbox.add([addResentMark(buildRepetition(newerVersion, await readSalts(this.outbox.folder)))]);
     }
     return rejections;
   }

@@ -42,6 +42,17 @@ export const addBacklogMark = (version: PublishedEntry): PublishedEntry =>
 export const addRepeatMark = (version: PublishedEntry): PublishedEntry => addToolSuffix(version, REPEAT_TOOL_SUFFIX);
 export const addNewsMark = (version: PublishedEntry): PublishedEntry => addToolSuffix(version, NEWS_TOOL_SUFFIX);
 
+/**
+ * Whether the team may have heard of a version already, as when it is sent again after a restore. A feed still lists it
+ * for a reader who has missed it, but a chat has no read marks, and would get it twice.
+ */
+export const isResent = ({ meta }: Pick<SentVersion, 'meta'>): boolean => meta?.resent !== undefined;
+
+export const addResentMark = <V extends PublishedEntry>(version: V): V => ({
+  ...version,
+  meta: { ...version.meta, resent: '' },
+});
+
 /** Whether a version has no suffix, and is so old that readers take it for part of an import. */
 export function looksImported(version: SentVersion, arrivalMs: number): boolean {
   if (version.supersedes !== undefined || hasBacklogMark(version) || hasToolSuffix(version, NEWS_TOOL_SUFFIX))

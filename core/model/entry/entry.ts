@@ -16,12 +16,12 @@ import { ENTRY_TYPES, type EntryType } from './entry-types';
 
 export { ENTRY_TYPES, type EntryType };
 
-export const META_KEYS = ['display_name', 'host', 'tool', 'via', 'draft', 'source_hash'] as const;
+export const META_KEYS = ['display_name', 'host', 'tool', 'via', 'draft', 'source_hash', 'resent'] as const;
 type MetaKey = (typeof META_KEYS)[number];
 /**
  * Client-reported metadata, which is untrusted text. `draft` marks a version that isn't in effect until it is merged.
- * Its value is the name of the branch, or is empty if that is unknown. For `source_hash`, see `hashSource`. The other
- * keys are informational.
+ * Its value is the name of the branch, or is empty if that is unknown. For `source_hash`, see `hashSource`, and for
+ * `resent`, see `isResent`. The other keys are informational.
  */
 export type EntryMeta = Readonly<Partial<Record<MetaKey, string>>>;
 

@@ -24,6 +24,7 @@ export const metaSchema = z.strictObject({
   via: z.string().exactOptional(),
   draft: z.string().exactOptional(),
   source_hash: z.string().exactOptional(),
+  resent: z.string().exactOptional(),
 } satisfies Record<(typeof META_KEYS)[number], unknown>);
 
 /**
