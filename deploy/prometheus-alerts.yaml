@@ -174,6 +174,15 @@ groups:
           remedy: 'Run "ctx hub mirror" there to see why.'
           runbook: docs/hosting/mirrors.md#fix-a-stale-mirror
 
+      - alert: CtxHubChatFailing
+        expr: ctx_hub_trouble{name="chat"} == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} has a chat that gets no posts.'
+          remedy: 'Run "ctx hub chat" there to see why.'
+          runbook: docs/hosting/chats.md#fix-a-chat-that-gets-no-posts
+
       - alert: CtxHubSemanticSearchDown
         expr: ctx_hub_trouble{name="semantic_search"} == 1
         for: 10m

@@ -6,6 +6,7 @@ import { type CommandGroups, printError, createProgram, groupCommands } from '..
 import { warnIfHomeIsRelative } from '../core/machine/files/home-warning';
 import { createProcessIo } from '../core/machine/terminal/process-io';
 import { addBackupCommand } from './commands/backup';
+import { addChatCommands } from './commands/chat';
 import { addClientCommands } from './commands/client';
 import type { HubCommandContext } from './commands/command-helpers';
 import { addConfirmAccessCommand } from './commands/confirm-access';
@@ -37,7 +38,7 @@ function readEnvironment(command: Command, { env }: ProgramIo): void {
 
 /** The commands listed in `ctx hub --help`. */
 const GROUPS: CommandGroups = {
-  Run: ['start', 'stop', 'status', 'mirror', 'open'],
+  Run: ['start', 'stop', 'status', 'mirror', 'chat', 'open'],
   Users: ['invite', 'people', 'role', 'remove', 'client', 'token', 'audit'],
   'Sign-in': ['address', 'link', 'unlink', 'identity'],
   Moderation: ['hide', 'unhide', 'redact'],
@@ -49,6 +50,7 @@ const COMMANDS: readonly ((hub: Command, context: HubCommandContext) => void)[] 
   addStopCommand,
   addHubStatusCommand,
   addMirrorCommand,
+  addChatCommands,
   addPeopleCommands,
   addSignInCommands,
   addLinkCommands,

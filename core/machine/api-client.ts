@@ -61,16 +61,24 @@ function isRateLimited({ status, headers, text }: ApiResponse): boolean {
 
 const isServerFailure = ({ status }: ApiResponse): boolean => status === NO_RESPONSE || status >= 500;
 
-/** Returns how long the server asks us to wait. Uses the server's clock, because the runner's may differ. */
+/** Uses the server's clock, because this machine's may differ. */
+const getServerTimeMs = (headers: Headers): number => Date.parse(headers.get('date') ?? '') || Date.now();
+
+/** Reads `Retry-After`, which is a number of seconds or a date. */
+export function parseRetryAfterMs(headers: Headers): number | undefined {
+  const text = headers.get('retry-after') ?? '';
+  const delayMs = /^\d+$/.test(text) ? Number(text) * 1000 : Date.parse(text) - getServerTimeMs(headers);
+  return Number.isNaN(delayMs) ? undefined : delayMs;
+}
+
+/** Returns how long the server asks us to wait. */
 function getRateLimitDelayMs({ headers }: ApiResponse): number {
-  const nowMs = Date.parse(headers.get('date') ?? '') || Date.now();
-  const retryAfter = headers.get('retry-after') ?? '';
   // GitHub sends the reset time with every response, but it applies only once the quota is used up.
   const isQuotaExhausted = headers.get('x-ratelimit-remaining') === '0';
   const resetTime = headers.get(isQuotaExhausted ? 'x-ratelimit-reset' : 'ratelimit-reset') ?? '';
   const delaysMs = [
-    /^\d+$/.test(retryAfter) ? Number(retryAfter) * 1000 : Date.parse(retryAfter) - nowMs,
-    Number.parseInt(resetTime, 10) * 1000 - nowMs,
+    parseRetryAfterMs(headers) ?? NaN,
+    Number.parseInt(resetTime, 10) * 1000 - getServerTimeMs(headers),
   ].filter((delayMs) => !Number.isNaN(delayMs));
   return delaysMs.length === 0 ? RATE_LIMIT_DELAY_MS : Math.max(0, ...delaysMs);
 }

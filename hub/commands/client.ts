@@ -4,8 +4,6 @@ import type { Command } from 'commander';
 import * as z from 'zod';
 import { HubError } from '../../core/base/errors';
 import { requestLocalHub } from '../../core/machine/local-hub/control-client';
-import { normalizeProjectName } from '../../core/machine/lookup/typed-names';
-import { ENTRY_TYPES, isEntryType, isProjectName } from '../../core/model/entry/entry';
 import { formatReadLimits } from '../../core/model/protocol/read-access';
 import { type ClientInfo, unconfirmedFields } from '../../core/model/protocol/responses';
 import { accessSchema } from '../../core/model/protocol/schemas';
@@ -17,6 +15,7 @@ import {
   formatTable,
 } from './command-helpers';
 import { requestHub, type HubFlags, addRemoteFlags } from './hub-request';
+import { parseProjectList, parseTypeList } from './list-flags';
 import { warnOfUnconfirmedNodes } from './unconfirmed-nodes';
 
 function formatClientState({ access, revoked_at }: Pick<ClientInfo, 'access' | 'revoked_at'>): string {
@@ -75,25 +74,10 @@ async function changeAccess(run: CommandRun, action: string, verb: string, param
  * Parses a comma-separated list.
  * @throws HubError `usage` for the first invalid item
  */
-function parseList(
-  text: string | undefined,
-  isValidItem: (item: string) => boolean,
-  requirement: string,
-): string[] | undefined {
-  const items = text?.split(',').map((item) => item.trim());
-  const invalidItem = items?.find((item) => !isValidItem(item));
-  if (invalidItem === undefined) return items;
-  throw new HubError('usage', `${requirement}, separated by commas, not "${invalidItem}".`);
-}
-
 function grantAccess(run: CommandRun<CommandFlags<'types' | 'origins', 'all'>>, client_id: string): Promise<void> {
   const { flags } = run;
-  const types = parseList(flags.types, isEntryType, `--types must be a list of ${ENTRY_TYPES.join(', ')}`);
-  const origins = parseList(
-    flags.origins?.split(',').map(normalizeProjectName).join(),
-    isProjectName,
-    '--origins must be a list of project names',
-  );
+  const types = parseTypeList(flags.types);
+  const origins = parseProjectList(flags.origins, '--origins');
   if (types === undefined && origins === undefined && flags.all !== true) {
     throw new HubError('usage', 'Specify what the client can read with --types, --origins or --all.');
   }

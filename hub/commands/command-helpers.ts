@@ -6,7 +6,7 @@ import { HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { type DepartedHub, findDepartedHub } from '../../core/client/state/departed-hub';
 import { addCommand as begin, printResult as print } from '../../core/machine/command-line/program';
-import { type ProgressReporter, showProgress } from '../../core/machine/terminal/process-io';
+import { type ProgressReporter, promptConfirm, showProgress } from '../../core/machine/terminal/process-io';
 import { assertNotClusterNode } from '../cluster/node-data';
 import { resolveDataDir } from '../config/config';
 import { dataFiles, lockDataDirectory } from '../data-dir/data-directory';
@@ -137,6 +137,20 @@ export class CommandRun<Flags extends CommandFlags = CommandFlags> {
     recordMarks(engine, audit);
     return work(engine).finally(audit.close);
   }
+}
+
+/**
+ * @param action what `--yes` would do, such as "add the mirror"
+ * @throws HubError `usage` if there is nobody to ask
+ */
+export async function confirm(
+  { io, flags }: CommandRun<CommandFlags<never, 'yes'>>,
+  question: string,
+  action: string,
+): Promise<boolean> {
+  if (flags.yes === true) return true;
+  if (io.stdinIsTty) return promptConfirm(`${question} [y/N] `, io.signal);
+  throw new HubError('usage', `Nothing was changed. To ${action} without a prompt, pass --yes.`);
 }
 
 export const DATA_DIR_FLAG = ['--data-dir <dir>', 'Data directory (default: ~/.ctx/hub-data)'] as const;

@@ -11,7 +11,8 @@ import type { HeldEntry, PassReport } from '../mirror/messages';
 import type { MirrorStatus } from '../mirror/mirror-service';
 import { nameRunner } from '../mirror/sharing/silent-nodes';
 import { addReleaseAdvice, removeReleaseAdvice, splitFingerprint, toFingerprint } from '../withholding/release-command';
-import { confirm, type MirrorRun, printMirrors, request, requestMirrors } from './mirror-run';
+import { confirm } from './command-helpers';
+import { type MirrorRun, printMirrors, request, requestMirrors } from './mirror-run';
 
 const listHeldFiles = ({ guides }: Partial<PassReport> = {}) => [
   ...(guides?.held ?? []),

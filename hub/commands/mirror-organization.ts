@@ -12,10 +12,10 @@ import type { MirrorList } from '../mirror/organization/organization-actions';
 import type { OrganizationPreview } from '../mirror/organization/organization-service';
 import type { Progress } from '../mirror/organization/progress';
 import type { OrganizationRequest } from '../mirror/organization/settings';
+import { confirm } from './command-helpers';
 import {
   askAboutGuides,
   askAboutImages,
-  confirm,
   findStopped,
   type MirrorRun,
   printMirrors,

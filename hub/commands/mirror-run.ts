@@ -3,7 +3,7 @@
  * the list of mirrors that it prints.
  */
 
-import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
+import { ERROR_CODE_INFO } from '../../core/base/errors';
 import { DAY_MS, pluralize } from '../../core/base/units';
 import { requestLocalHub } from '../../core/machine/local-hub/control-client';
 import { promptConfirm } from '../../core/machine/terminal/process-io';
@@ -83,16 +83,6 @@ export function printMirrors(run: MirrorRun, { mirrors, organizations = [] }: Mi
   const problems = organizations.flatMap(({ outcome }) => outcome?.problems ?? []);
   const code = [...failures, ...problems].find((problem) => problem?.code !== undefined)?.code;
   if (isUpdate && code !== undefined) run.exit.code = ERROR_CODE_INFO[code].exit;
-}
-
-/**
- * @param action what `--yes` would do, such as "add the mirror"
- * @throws HubError `usage` if there is nobody to ask
- */
-export async function confirm({ io, flags }: MirrorRun, question: string, action: string): Promise<boolean> {
-  if (flags.yes === true) return true;
-  if (io.stdinIsTty) return promptConfirm(`${question} [y/N] `, io.signal);
-  throw new HubError('usage', `Nothing was changed. To ${action} without a prompt, pass --yes.`);
 }
 
 /**

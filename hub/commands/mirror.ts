@@ -14,13 +14,12 @@ import { parseBranchName, parseMirrorAddress, parseProjectPath, parseRepositoryP
 import type { MirrorStatus } from '../mirror/mirror-service';
 import type { MirrorList } from '../mirror/organization/organization-actions';
 import type { MirrorPreview, PreviewRequest } from '../mirror/preview';
-import { addHubCommand, type CommandRun, type HubCommandContext } from './command-helpers';
+import { confirm, addHubCommand, type CommandRun, type HubCommandContext } from './command-helpers';
 import { runAllow } from './mirror-allow';
 import { addOrganization, runOrganization, runRemoveOrganization } from './mirror-organization';
 import {
   askAboutGuides,
   askAboutImages,
-  confirm,
   type Extra,
   findStopped,
   type MirrorFlags,

@@ -10,6 +10,7 @@ import { HubError, onHubError } from '../../core/base/errors';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { accessKey } from '../../core/model/protocol/read-access';
 import { describeSchemaError } from '../../core/model/protocol/schemas';
+import { listSavedChatItems, withPausedChats } from '../state/chats';
 import {
   type ClientTable,
   NO_CLIENTS,
@@ -66,14 +67,14 @@ export function encodeClients(table: ClientTable): Uint8Array {
 }
 
 /**
- * Removes the applied index and the shared items, for a backup. A backup has no Raft log, and keeps its mirrors in
- * separate files. The checksum covers neither field, so it stays valid.
+ * Removes the applied index and the shared items except for chats, for a backup. A backup has no Raft log, and keeps its
+ * mirrors in separate files. The checksum covers neither field, so it stays valid.
  */
 export const withoutClusterFields = (file: string, bytes: Uint8Array): Uint8Array =>
   encodeJsonFile({
     ...(parseJsonFile(bytes, createCorruptionErrorFactory(file)) as object),
     applied_index: undefined,
-    shared_items: undefined,
+    shared_items: listSavedChatItems(decodeClients(file, bytes).table),
   });
 
 const createCorruptionErrorFactory =
@@ -275,7 +276,7 @@ export async function openClients(
 
 /** Makes access wait in a copied directory. Call this before `meta.json` stops showing that it is a copy. */
 export async function suspendAccess(disk: Disk, files: DataFiles, table: ClientTable): Promise<ClientTable> {
-  const newTable = withUnconfirmedAccess(table);
+  const newTable = withPausedChats(withUnconfirmedAccess(table));
   if (newTable === table) return table;
   // A backup has no reference copy, and is recognized by that.
   if ((await disk.stat(files.knownClients)) === undefined)

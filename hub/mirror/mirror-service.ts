@@ -21,6 +21,7 @@ import {
   type StoredMirror,
 } from '../data-dir/mirror-list';
 import type { Organization } from '../data-dir/organization-list';
+import { pauseChats } from '../engine/chat-store';
 import type { GuideStore } from '../guides/guide-store';
 import type { GuideHold } from '../state/guide-holds';
 import { describeMirror } from '../state/mirrors';
@@ -297,7 +298,8 @@ export class MirrorService {
       const position = context.hub.engine.head();
       const runner = context.sharing.nodeId;
       const inherited = { ...inheritWithheld(previous, settings), allowed, keptLines, agreedGuides };
-      const mirror = await setPublisher(context, { ...inherited, position, paused: false, runner });
+      const isResending = previous?.paused === true ? true : previous?.isResending;
+      const mirror = await setPublisher(context, { ...inherited, position, paused: false, isResending, runner });
       this.passes.start(project);
       return [...others, mirror];
     });
@@ -456,6 +458,7 @@ export class MirrorService {
   private async pauseAll(): Promise<void> {
     await this.context.mirrors.update((all) => all.map(pauseMirror));
     await this.organizations.list.update((all) => all.map((organization) => ({ ...organization, paused: true })));
+    await pauseChats(this.context.hub.engine);
     this.log.warn('mirrors paused, because the database was restored to an older state');
   }
 

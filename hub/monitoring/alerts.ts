@@ -17,6 +17,7 @@ export const ALERTS = {
   search_index: "Check the index file's permissions, or delete it and the hub will rebuild it from the log.",
   semantic_search: "The hub will restart the process. If it keeps stopping, check the hub's log and free memory.",
   mirror: "To see why, run this on the hub's machine: ctx hub mirror",
+  chat: "To see why, run this on the hub's machine: ctx hub chat",
   certificate: 'Replace the certificate. The hub will load it within a minute.',
   sessions: 'Restart the hub with a higher --max-sessions.',
   loopback_only: 'Restart the hub with its current options and --host 0.0.0.0.',

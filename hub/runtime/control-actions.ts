@@ -5,6 +5,7 @@ import { HubError } from '../../core/base/errors';
 import type { StampedEntry } from '../../core/model/entry/entry';
 import { parseRequest } from '../../core/model/protocol/requests';
 import { limitsSchema, parseWithSchema } from '../../core/model/protocol/schemas';
+import type { ChatAdmin } from '../chat/chat-admin';
 import type { AdminRequest } from '../cluster/cluster-admin';
 import type { ClusterNode } from '../cluster/open';
 import { importEntries, importSchema } from '../engine/import-entries';
@@ -36,6 +37,7 @@ export interface ControlDeps extends AdminContext {
   readonly openedEngine: OpenedEngine;
   readonly mirrors: MirrorService;
   readonly organizations: OrganizationService;
+  readonly chats: ChatAdmin;
   /** Begins shutdown. The response is sent before the hub exits. */
   readonly stop: () => void;
   readonly dismissLoss: () => Promise<boolean>;
@@ -99,6 +101,7 @@ export function createControlActions(deps: ControlDeps): ReadonlyMap<string, Con
     })),
     ...createMirrorActions(deps.mirrors),
     ...createOrganizationActions(deps.organizations, deps.mirrors),
+    ...deps.chats.createActions(),
     loss_dismiss: async () => {
       const dismissed = await deps.dismissLoss();
       if (dismissed) deps.audit.note('loss_dismissed');

@@ -14,6 +14,9 @@ import { NO_ACCESS, type ReadFilter } from '../../core/model/protocol/read-acces
 import { type Hello, PROTOCOL_VERSION, type StatusInfo } from '../../core/model/protocol/responses';
 import { CERTIFICATE_AUTHORITY } from '../../core/model/protocol/token';
 import type { HubOverview } from '../../core/model/protocol/web-api';
+import { ChatAdmin } from '../chat/chat-admin';
+import type { ChatContext } from '../chat/chat-context';
+import { ChatPoster } from '../chat/chat-poster';
 import type { HubConfig } from '../config/config';
 import { dataFiles } from '../data-dir/data-directory';
 import { readFreeBytes } from '../data-dir/disk';
@@ -77,6 +80,7 @@ import { IndexService } from '../web-data/index-service';
 import { createSaltSource } from '../withholding/project-salts';
 import { listNodeAlerts } from '../worker/node-program';
 import { adminTokenPath, createAdminToken } from './admin-token';
+import { watchChats } from './chat-health';
 import { createControlActions, type RotatedToken } from './control-actions';
 import { Metrics } from './metrics';
 import { watchMirrors } from './mirror-health';
@@ -141,6 +145,8 @@ export class RunningHub {
   private readonly guides: GuideStore;
   private readonly mirrors: MirrorService;
   private readonly organizations: OrganizationService;
+  private readonly chatPoster: ChatPoster;
+  private readonly chats: ChatAdmin;
   private readonly leftoverReplies: LeftoverReplies;
   private readonly trustCheckTimer = setInterval(() => this.checkSessions(), TRUST_CHECK_MS).unref();
   /** The components to close, in order, once the server has closed. */
@@ -215,6 +221,10 @@ export class RunningHub {
     this.mirrors = new MirrorService(context, organizations, this.guides, sharedState, log);
     this.organizations = new OrganizationService(organizations, this.mirrors, log);
 
+    const chatContext = this.createChatContext(context, searchIndex);
+    this.chatPoster = new ChatPoster(chatContext);
+    this.chats = new ChatAdmin(chatContext, this.chatPoster);
+
     const webUi = new WebUiRoutes(
       context,
       new WebSignInRoutes(context, () => this.getSigningKey()),
@@ -253,6 +263,7 @@ export class RunningHub {
     ];
     this.registerMetrics(gate);
     watchMirrors(engine.clients, this.mirrors, this.organizations, alerts, this.metrics);
+    watchChats(this.chats, alerts, this.metrics);
     alerts.addSource(() => this.getSessionAlerts());
     alerts.addSource(listNodeAlerts);
   }
@@ -353,6 +364,18 @@ export class RunningHub {
     };
   }
 
+  private createChatContext({ engine, hiddenEntries, audit }: HubContext, index: IndexService): ChatContext {
+    return {
+      engine,
+      hiddenEntries,
+      audit,
+      index,
+      log: this.deps.log,
+      getLinkedHub: () => ({ hubId: engine.hubId, webAddress: this.getWebAddress() }),
+      catchUp: () => engine.catchUp().then(this.mirrors.context.sync),
+    };
+  }
+
   /**
    * Returns the key for web UI sessions and for requests between the hub's processes. The hub key isn't enough, because
    * it is in every backup. The second part is a secret that all processes share and no backup contains.
@@ -427,6 +450,7 @@ export class RunningHub {
         openedEngine,
         mirrors: this.mirrors,
         organizations: this.organizations,
+        chats: this.chats,
         stop,
         createSignInCode,
         dismissLoss: () => dismissLoss(alerts, config.dataDir),
@@ -455,6 +479,7 @@ export class RunningHub {
     this.address = createHubAddress(host, boundPort);
     this.mirrors.start();
     this.organizations.start();
+    this.chatPoster.start();
     return boundPort;
   }
 
@@ -518,7 +543,7 @@ export class RunningHub {
   /** Finishes in-flight requests, then closes the sessions and the log. */
   async close(): Promise<void> {
     const { engine } = this.deps.openedEngine;
-    await Promise.all([this.organizations.close(), this.mirrors.close()]);
+    await Promise.all([this.organizations.close(), this.mirrors.close(), this.chatPoster.close()]);
     await engine.handOver();
     this.isStopping = true;
     clearInterval(this.trustCheckTimer);

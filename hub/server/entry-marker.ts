@@ -16,6 +16,7 @@ import { checkReason } from '../../core/model/protocol/secret-scanner';
 import { findGuideMark, parseGuideMark } from '../engine/guide-selection';
 import { retractAgain } from '../engine/lost-entries';
 import { isClientOf, markEntries, type MarkAuthor, OPERATOR } from '../engine/mark-entries';
+import { describePostedTitles } from '../engine/posted-titles';
 import { eraseOwnNote, type NoteContext, storeReply } from '../engine/write-notes';
 import { ALL_GUIDES, type GuideMark } from '../state/guide-holds';
 import { listErasedLines } from '../withholding/comparable-lines';
@@ -175,7 +176,7 @@ export class EntryMarker {
     const versions: StoredEntry[] = [];
     const author = { ...this.toMarkAuthor(identity), beforeWithhold: (version: StoredEntry) => versions.push(version) };
     const applyMark = () => markEntries(engine, hiddenEntries, request, author, summary);
-    const report = await this.userQueue.run(actor, applyMark);
+    const report = this.warnOfPostedTitles(request, await this.userQueue.run(actor, applyMark));
 
     const { origin, id, person, since } = request.of;
     const selectionFields = Object.entries({ origin, entry_id: id, person, since }).filter(
@@ -194,6 +195,16 @@ export class EntryMarker {
     const lines = versions.flatMap(({ content }) => listErasedLines(content));
     const markedEntryKeys = await summary.findVersions(entryKey(first));
     return { ...report, ...(await this.findRepeats(first.origin, lines, author, markedEntryKeys)) };
+  }
+
+  private warnOfPostedTitles({ mark }: MarkRequest, report: MarkReport): MarkReport {
+    if (mark !== 'redacted' && mark !== 'hidden') return report;
+    const { engine, hiddenEntries } = this.context;
+    // A long list is cut short, and a warning too many is better than none.
+    const keys = report.entries.length < report.count ? hiddenEntries.keys : report.entries.map(entryKey);
+    const warning = describePostedTitles(engine.clients.table, keys);
+    if (warning === undefined) return report;
+    return { ...report, warning: report.warning === undefined ? warning : `${warning} ${report.warning}` };
   }
 
   /** Lists the other entries and guides that still have the withheld lines, as far as the author may read them. */

@@ -28,6 +28,9 @@ function listReadFilters({ person, clients }: UserRows): ReadFilter[] {
   return filters;
 }
 
+export const canUserRead = (user: UserRows, entry: Omit<EntryName, 'id'>): boolean =>
+  listReadFilters(user).some((filter) => canRead(filter, entry));
+
 interface UserNames {
   /** In alphabetical order. */
   readonly names: readonly string[];
@@ -55,6 +58,6 @@ export function listUserNames(
 
   if (!includesRole(caller.role, 'writer'))
     throw new HubError('forbidden', 'Only a writer can ask who can read an entry.');
-  const excludedUsers = users.filter(([, user]) => !listReadFilters(user).some((access) => canRead(access, entry)));
+  const excludedUsers = users.filter(([, user]) => !canUserRead(user, entry));
   return { names, without_access: excludedUsers.map(([name]) => name).sort() };
 }

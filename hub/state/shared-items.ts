@@ -1,6 +1,6 @@
 /**
- * What the nodes of a cluster share about mirrors and sign-in codes, one item at a time. The state machine never
- * interprets a value. A restore drops the items, so nothing in the log may depend on them.
+ * What the nodes of a cluster share about mirrors, chats and sign-in codes, one item at a time. The state machine
+ * never interprets a value. A restore drops all items but the chats, so nothing in the log may depend on them.
  */
 
 import * as z from 'zod';

@@ -14,6 +14,7 @@ import { type Disk, type DiskFile, isDiskFull } from '../data-dir/disk';
 import { closeAfter, copyRange, createFile, readWholeFile, writeFully, writeNewFile } from '../data-dir/durable-file';
 import { type Gap, type Meta, requireMeta, type Watermark, writeMeta } from '../data-dir/meta-file';
 import { writeProtectionsFile } from '../data-dir/protections-file';
+import { listSavedChatItems } from '../state/chats';
 import { type ClientTable, NO_CLIENTS } from '../state/client-table';
 import { readProtections } from '../upgrade/files/logged-protections';
 import { examineLog } from './integrity/diagnose';
@@ -200,7 +201,11 @@ export function backUpLines(options: LinesBackup): Promise<BackupReport> {
     await createFile(disk, targetFiles.entries, writeLines);
     await writeHubId(disk, targetFiles, hubId);
     if (key !== undefined) await writeNewFile(disk, targetFiles.hubKey, key);
-    await writeNewFile(disk, targetFiles.clients, encodeClients({ ...clients, sharedItems: undefined }));
+    await writeNewFile(
+      disk,
+      targetFiles.clients,
+      encodeClients({ ...clients, sharedItems: listSavedChatItems(clients) }),
+    );
     if (folder !== undefined) {
       await copyAudit(disk, folder, targetFiles.folder);
       await copyProtections(disk, folder, targetFiles.folder);

@@ -22,6 +22,7 @@ import { writeProtectionsFile } from '../data-dir/protections-file';
 import { SHARED_ITEMS } from '../data-dir/shared-items-file';
 import { listAuditFiles, listRotatedFiles } from '../monitoring/audit-log';
 import { parseHubKey } from '../network/tls-certificate';
+import { type Chat, listChats, listSavedChatItems } from '../state/chats';
 import { type ClientTable, NO_CLIENTS, withErasedLines } from '../state/client-table';
 import { isActiveMirror } from '../state/mirrors';
 import { isAccessUnconfirmed, withUnconfirmedAccess } from '../state/unconfirmed-access';
@@ -81,6 +82,11 @@ function createMirrorRedoItem(project: string, mirror: StoredMirror | undefined)
       ? `${project} is still mirrored, but the backup lacks its mirror. Repeat any later redactions, and add it again: ctx hub mirror <url> --project ${project}`
       : `The mirror of ${name} is paused, so that it can't publish again what was hidden or redacted after the backup. Start the hub, repeat any such change that the audit log lacks, and run: ctx hub mirror --resume`;
   return { code: 'mirror', subject: project, message };
+}
+
+function createChatRedoItem({ name }: Chat): RedoItem {
+  const message = `The chat ${name} is paused, so that a drill posts nothing. To post again, start the hub and run: ctx hub chat resume ${name}`;
+  return { code: 'chat', subject: name, message };
 }
 
 /** Limits a mirror's kept lines (see `kept-lines.ts`) to those that the backup has too. */
@@ -205,7 +211,8 @@ export async function planRestore(
   const backup = { hubId: meta.hub_id, time: backupTime };
   const isAccessKnown =
     isSameHub && !isNode && (await hasIntactAuditLog(disk, targetFiles, localHistory, backup, survivingClients));
-  const clients = withErasedLines({ ...access.table, sharedItems: undefined }, withheld.erasedLines);
+  const sharedItems = listSavedChatItems(backupClients, survivingClients ?? NO_CLIENTS);
+  const clients = withErasedLines({ ...access.table, sharedItems }, withheld.erasedLines);
 
   const redoItems = [...access.redoItems];
   for (const { project, archived_at } of mirrorRecords) {
@@ -214,6 +221,7 @@ export async function planRestore(
     const settings = mirrors.find((mirror) => mirror.project === project);
     redoItems.push(createMirrorRedoItem(project, settings));
   }
+  redoItems.push(...listChats(clients).map(createChatRedoItem));
   if (isKeyReplaced) redoItems.push(REPLACED_KEY);
   if (!hasAdminToken) redoItems.push(NEW_ADMIN_TOKEN);
 

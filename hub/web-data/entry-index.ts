@@ -77,6 +77,7 @@ import { pickLifecycleFields, toReleasedText } from '../../core/reading/view/ent
 import { createEntryTest, type EntryQuery, type MixedQuery } from '../../core/reading/view/entry-query';
 import type { ReceivedView, EntryView } from '../../core/reading/view/entry-view';
 import { findRetirementReason } from '../../core/reading/view/retirement-reason';
+import { type ChatNews, type LogRange, selectChatNews } from './chat-news';
 import { toLinkedParts, toPageHistory, toPageNotes, toWarningRows } from './entry-reports';
 import { listForYouRows } from './for-you-rows';
 import { countGuides, toGuideRows } from './guide-rows';
@@ -438,6 +439,10 @@ export class EntryIndex {
     return this.read((sql) =>
       selectUnsubscribed(sql, createReaderView(sql, reader).entries, recipient, subscription, nowMs),
     );
+  }
+
+  listChatNews(range: LogRange, nowMs: number, reader: ReadFilter): Promise<ChatNews[]> {
+    return this.read((sql) => selectChatNews(sql, reader, range, nowMs));
   }
 
   project(name: string, reader: IndexReader): Promise<IndexRows> {

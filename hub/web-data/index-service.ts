@@ -39,6 +39,7 @@ import type { ReadableGuides } from '../guides/readable-guides';
 import type { AlertCause } from '../monitoring/alerts';
 import { concatLines, type LogLine, type LogReader } from '../store/log-reader';
 import { IndexWorker } from '../worker/worker-client';
+import type { ChatNews, LogRange } from './chat-news';
 import type { AgentResult, EntryIndex, IndexReader } from './entry-index';
 import { addFolders, describeListGuides, lookUpGuide, findGuides } from './query-guides';
 import { findMeaning } from './query-meaning';
@@ -209,6 +210,18 @@ export class IndexService {
       this.worker.call('listUnsubscribed', recipient, subscription, Date.now(), this.toIndexReader(reader)),
     );
     return { ...found, isIncomplete: this.isIncomplete() };
+  }
+
+  /** @returns undefined while the index lacks earlier versions or the latest retractions, which would change the result */
+  listChatNews(range: LogRange, reader: ReadFilter): Promise<readonly ChatNews[] | undefined> {
+    const { sequence } = this.deps.log.head();
+    const isComplete = (): boolean => this.firstSequence === 1 && (this.cursor?.sequence ?? -1) >= sequence;
+    return this.runQuery(async () => {
+      if (!isComplete()) return undefined;
+      const news = await this.worker.call('listChatNews', range, Date.now(), reader);
+      // An unhide may have reset the index meanwhile.
+      return isComplete() ? news : undefined;
+    });
   }
 
   async project(name: string, reader: ReadFilter): Promise<IndexList> {

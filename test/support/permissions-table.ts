@@ -323,7 +323,7 @@ const OPERATORS_COMMANDS: Readonly<Record<string, readonly string[]>> = {
 const UNLISTED = ['show'];
 /** Commands that work only on the hub's machine, through its files or local control channel. */
 const ON_THE_HUBS_MACHINE =
-  'backup confirm-access import mirror move open peer recover rejected repair restore start status stepdown stop token verify'.split(
+  'backup chat confirm-access import mirror move open peer recover rejected repair restore start status stepdown stop token verify'.split(
     ' ',
   );
 

@@ -236,7 +236,7 @@ const markReportSchema = () =>
     /** After one note was erased, the oldest of its entry's other notes that have text, and how many more there are. */
     other_notes: z.array(z.object({ sequence: z.int(), client: z.string() })).optional(),
     omitted_notes: z.int().min(0).optional(),
-    /** After a redaction, why notes remain, or why the hub won't recognize its lines in another text. */
+    /** That a chat has the title, why notes remain, or why the hub won't recognize redacted lines in another text. */
     warning: z.string().optional(),
     /** What happened to a mirrored guide or, without `path`, to all of a project's. */
     guides: z

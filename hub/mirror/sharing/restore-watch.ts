@@ -25,7 +25,7 @@ export class RestoreWatch {
   /** Undefined until this process has compared. A process exits if the database is restored while it runs. */
   private isRestored: boolean | undefined;
 
-  /** @param pause pauses every mirror and organization */
+  /** @param pause pauses every mirror, organization and chat */
   constructor(
     private readonly state: SharedState,
     private readonly pause: () => Promise<void>,

@@ -13,7 +13,7 @@ import { mergeSharedItems, type SharedItem } from '../../state/shared-items';
 import { loadOnce } from './load-once';
 
 /** Matches the keys of the items that are worth saving. The others are of no use after a restart. */
-const LASTING_KEY = /^(?:mirror|organization|hold) /;
+const LASTING_KEY = /^(?:mirror|organization|hold|chat|chat-titles) /;
 const isLasting = ({ key }: SharedItem): boolean => LASTING_KEY.test(key);
 
 export class SharedState {

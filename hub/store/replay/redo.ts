@@ -26,6 +26,7 @@ export interface RedoItem {
     | 'invitation'
     | 'link'
     | 'mirror'
+    | 'chat'
     | 'identity'
     | 'read_limits'
     | 'mark'

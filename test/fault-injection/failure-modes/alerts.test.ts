@@ -13,9 +13,12 @@ import { openSession } from '../../../core/client/transport/hub-session';
 import { ALERTS, type AlertName } from '../../../hub/monitoring/alerts';
 import { connectAgent } from '../../support/agent-client';
 import { makeAuthority, makePair } from '../../support/certificates';
+import { addChat, fresh, skipWait } from '../../support/chat-hub';
+import { ChatStandIn } from '../../support/chat-stand-in';
+import { RemoteClock } from '../../support/clocks';
 import { whoLeads } from '../../support/cluster-clients';
 import { type ClusterNode, startCluster } from '../../support/cluster-processes';
-import { hubCommand, logFile, published } from '../../support/hub-log';
+import { hubCommand, logFile, published, publishEach } from '../../support/hub-log';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
 import { MirrorNodes } from '../../support/mirror-nodes';
 import { joined, operate } from '../../support/people';
@@ -235,6 +238,22 @@ const FAULTS: Readonly<Record<AlertName, { readonly impossible?: string | undefi
         };
         await move(dir, `${dir}.away`);
         return { hub, mend: () => move(`${dir}.away`, dir) };
+      },
+    },
+  ],
+  chat: [
+    {
+      make: async (meet) => {
+        const clock = new RemoteClock();
+        const hub = await startHub({ env: clock.env });
+        const chat = await ChatStandIn.start();
+        cleanups.push(() => chat.close());
+        await meet(hub);
+        await addChat(hub, chat, 'team');
+        chat.failure = { status: 404 };
+        await publishEach(hub, (await registerClient(hub, 'shop')).token, [fresh('news')]);
+        await skipWait(clock);
+        return { hub, mend: () => operate(hub, 'chat', 'remove', 'team') };
       },
     },
   ],

@@ -3,6 +3,7 @@
 //   tests  the files or folders that must catch it; `grep` selects tests in them by title
 //   edits  [function or Class.method, text to find, replacement]; the function is looked up by name in all files
 
+import { chatMutants } from './chats.mjs';
 import { guessingMutants } from './guessing.mjs';
 import { mirrorPassMutants } from './mirrors.mjs';
 import { operationsMutants } from './operations.mjs';
@@ -31,6 +32,7 @@ export const mutants = [
   ...operationsMutants,
   ...mirrorPassMutants,
   ...projectMutants,
+  ...chatMutants,
   ...guessingMutants,
   ...teamMutants,
   ...recoveryMutants,

@@ -10,6 +10,7 @@ import path from 'node:path';
 import type { Command } from 'commander';
 import { createProcessIo } from '../../../core/machine/terminal/process-io';
 import { isEntryType } from '../../../core/model/entry/entry';
+import { ChatStandIn } from '../../support/chat-stand-in';
 import { git } from '../../support/git';
 import { logFile } from '../../support/hub-log';
 import { isPostgresHere } from '../../support/postgres-server';
@@ -168,7 +169,25 @@ async function recoverFirstNode(operator: Operator): Promise<void> {
   await hub.startMissing();
 }
 
-export const READ_ONLY_COMMANDS = ['address', 'audit', 'client list', 'open', 'peer list', 'people', 'verify'];
+async function chatForAWhile(operator: Operator, ...args: readonly string[]): Promise<void> {
+  const chat = await ChatStandIn.start();
+  await operator
+    .run('chat', 'add', 'team', '--all-projects', '--url-file', chat.urlFile, '--yes')
+    .finally(() => chat.close());
+  await operator.run('chat', ...args);
+  await operator.run('chat', 'remove', 'team');
+}
+
+export const READ_ONLY_COMMANDS = [
+  'address',
+  'audit',
+  'chat list',
+  'client list',
+  'open',
+  'peer list',
+  'people',
+  'verify',
+];
 
 export const COMMAND_STEPS: Readonly<Record<string, Step>> = {
   start: { on: ALL, run: ({ world }) => world.restartHub('kill9') },
@@ -181,6 +200,10 @@ export const COMMAND_STEPS: Readonly<Record<string, Step>> = {
   },
   status: { on: SINGLE, run: ({ world }) => world.operate('status', '--dismiss') },
   mirror: { on: SINGLE, run: mirrorForAWhile },
+  'chat add': { on: SINGLE, run: (operator) => chatForAWhile(operator, 'list') },
+  'chat user': { on: SINGLE, run: (operator) => chatForAWhile(operator, 'user', 'ada', 'U012AB3CD') },
+  'chat resume': { on: SINGLE, run: (operator) => chatForAWhile(operator, 'resume') },
+  'chat remove': { on: SINGLE, run: (operator) => chatForAWhile(operator, 'list') },
 
   invite: { on: SINGLE, run: (operator) => operator.invite() },
   role: { on: SINGLE, run: async (operator) => operator.run('role', await operator.invite(), 'reader') },

@@ -6,6 +6,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { ChatStandIn } from '../../../support/chat-stand-in';
 import { commit, git } from '../../../support/git';
 import { hubCommand } from '../../../support/hub-log';
 import { startHub, type HubProcess } from '../../../support/hub-process';
@@ -294,6 +295,26 @@ const ROWS: Readonly<Record<string, Row>> = {
   },
   'hub address': { kind: 'hub_address', run: onHub('address') },
   'hub mirror': { kind: 'hub_mirrors', run: onHub('mirror'), wrong: ['--remove', 'nothing'] },
+  'hub chat add': {
+    kind: 'hub_chat_added',
+    run: async (place) => {
+      const chat = await ChatStandIn.start();
+      return onHub(
+        'chat',
+        'add',
+        'team',
+        '--all-projects',
+        '--url-file',
+        chat.urlFile,
+        '--yes',
+      )(place).finally(() => chat.close());
+    },
+    wrong: ['team'],
+  },
+  'hub chat list': { kind: 'hub_chats', run: onHub('chat', 'list') },
+  'hub chat user': { kind: 'hub_chat_user', run: onHub('chat', 'user', 'bob', 'U012AB3CD'), wrong: ['nobody', 'U1'] },
+  'hub chat resume': { kind: 'hub_chat_resumed', run: onHub('chat', 'resume'), wrong: ['nothing'] },
+  'hub chat remove': { kind: 'hub_chat_removed', run: onHub('chat', 'remove', 'team'), wrong: ['nothing'] },
   'hub link': { kind: 'hub_links', run: onHub('link') },
   // These need an OpenID issuer, so the sign-in tests run them.
   'hub unlink': { wrong: ['shop'] },

@@ -1,0 +1,88 @@
+/**
+ * Makes one attempt to post a stretch of the log to a chat. A stretch is always one message, so a crash repeats at most
+ * one. See ADR-12.
+ */
+
+import { HOUR_MS } from '../../core/base/units';
+import type { Cursor } from '../../core/model/protocol/log-line';
+import { findChat, pauseChat } from '../engine/chat-store';
+import { rememberTitles } from '../engine/posted-titles';
+import { putSharedItem } from '../engine/shared-store';
+import { type Chat, type ChatFailure, type StoredChat, toChatKey } from '../state/chats';
+import { type ChatContext, findNews } from './chat-context';
+import { composeMessage } from './compose-message';
+import { CHAT_FORMATS, type PostFailure, postToWebhook } from './webhook';
+
+const FIRST_RETRY_MS = 2_000;
+const MAX_RETRY_MS = 30_000;
+const MAX_RETRY_AFTER_MS = HOUR_MS;
+
+/** What to store about an attempt. It is applied to the chat as it is by then. */
+export type Outcome = (chat: Chat) => Chat;
+
+function toChatFailure(failure: PostFailure, previous: ChatFailure | undefined): ChatFailure {
+  const count = (previous?.count ?? 0) + 1;
+  const fields = { since: previous?.since ?? new Date().toISOString(), problem: failure.problem, count };
+  if (failure.isPermanent) return fields;
+  const backoffMs = Math.min(FIRST_RETRY_MS * 2 ** (count - 1), MAX_RETRY_MS);
+  return { ...fields, waitMs: Math.max(backoffMs, Math.min(failure.retryAfterMs ?? 0, MAX_RETRY_AFTER_MS)) };
+}
+
+/** Whether nobody has moved the chat on, or given it another URL, since an attempt began. */
+const isUnchanged = (chat: Chat | undefined, { url, cursor }: Chat): boolean =>
+  chat?.url === url && chat.cursor.sequence === cursor.sequence && chat.paused !== true;
+
+/**
+ * @param chat as it was when the post became due
+ * @returns `indexing` until the hub's index is complete, and `outdated` if the attempt has to start over
+ * @throws HubError, such as `id_conflict` if another node was quicker. Nothing was posted then.
+ */
+export async function postNews(
+  context: ChatContext,
+  chat: StoredChat,
+  end: Cursor,
+  signal: AbortSignal,
+): Promise<Outcome | 'indexing' | 'outdated'> {
+  const { engine, hiddenEntries } = context;
+  const { revision, ...storedFields } = chat;
+  const toOutcome =
+    (changes: Partial<Chat>): Outcome =>
+    (latest) =>
+      isUnchanged(latest, chat) ? { ...latest, ...changes, runner: engine.nodeId } : latest;
+
+  await context.catchUp();
+  if (findChat(engine, chat.name)?.revision !== revision) return 'outdated';
+  // The log has gone back in time, so the lines after the cursor may not be new.
+  if (!(await engine.hasCursor(chat.cursor))) {
+    await pauseChat(engine, chat.name);
+    return 'outdated';
+  }
+
+  const news = await findNews(context, chat, { afterSequence: chat.cursor.sequence, upToSequence: end.sequence });
+  if (news === undefined) return 'indexing';
+  if (news.length === 0) return toOutcome({ cursor: end, failure: undefined });
+  const message = composeMessage(CHAT_FORMATS[chat.kind], news, context.getLinkedHub());
+
+  // Only one node's write can follow this revision, and it makes the other nodes wait again.
+  if (engine.nodeId !== undefined)
+    await putSharedItem(engine, toChatKey(chat.name), { ...storedFields, runner: engine.nodeId }, revision);
+  const forgetTitles = await rememberTitles(engine, chat.name, message.titleKeys);
+  const isTakenOver = (): boolean =>
+    engine.nodeId !== undefined && findChat(engine, chat.name)?.runner !== engine.nodeId;
+  // A node that has taken over may have posted the same titles. If the write fails, a retraction gets a needless warning.
+  const giveUp = (): Promise<void> => (isTakenOver() ? Promise.resolve() : forgetTitles().catch(() => undefined));
+
+  // A retraction from now on is told that the title was posted, and an earlier one is found here.
+  const isWithheld = news.some(
+    ({ entry, sequence }) => hiddenEntries.isWithheld(entry) || hiddenEntries.sequences.has(sequence),
+  );
+  if (isWithheld || isTakenOver() || !isUnchanged(findChat(engine, chat.name), chat)) {
+    await giveUp();
+    return 'outdated';
+  }
+
+  const failure = await postToWebhook(chat, message.body, signal);
+  if (failure === undefined) return toOutcome({ cursor: end, postedAt: new Date().toISOString(), failure: undefined });
+  if (failure.mayHaveArrived !== true) await giveUp();
+  return toOutcome({ failure: toChatFailure(failure, chat.failure) });
+}

@@ -1,0 +1,190 @@
+/** What a hub posts to a chat, and what it never posts. */
+
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { addChat, skipWait, untilChatsAreIdle } from '../../../support/chat-hub';
+import { ChatStandIn, type ShownMessage } from '../../../support/chat-stand-in';
+import { RemoteClock } from '../../../support/clocks';
+import { hubCommand } from '../../../support/hub-log';
+import { type HubProcess, startHub } from '../../../support/hub-process';
+import { MirroredRepository } from '../../../support/mirrored-repository';
+import { invited, operate } from '../../../support/people';
+import { removeTempDirs } from '../../../support/processes';
+import { succeeded } from '../../../support/projects';
+import { type Folder, joinTeam, mergeBranch, startBranch, startProject } from '../../../support/team';
+
+describe('the news in a chat', () => {
+  const clock = new RemoteClock();
+  let hub: HubProcess;
+  let chat: ChatStandIn;
+  let ada: Folder;
+  let bob: Folder;
+  let markerCount = 0;
+
+  const share = (folder: Folder, type: string, id: string, title: string, ...flags: string[]) => {
+    const body = type === 'task' || flags.includes('-m') ? [] : ['-m', 'The walrus knows why.'];
+    return folder.print('add', type, title, '--id', id, ...body, ...flags, '--share');
+  };
+
+  async function edit(folder: Folder, from: string, to: string): Promise<void> {
+    const file = path.join(folder.cwd, '.context/DECISIONS.md');
+    fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace(from, to));
+    await folder.print('publish', '--changed');
+  }
+
+  /** Shares a marker, so that there is a message even if nothing else is news, and returns the other lines. */
+  async function readNews(): Promise<ShownMessage & { lines: string[] }> {
+    await share(ada, 'learning', `marker-${++markerCount}`, `Marker ${markerCount}`);
+    await skipWait(clock);
+    const message = await chat.next();
+    await untilChatsAreIdle(hub);
+    assert.match(message.text, new RegExp(`Marker ${markerCount} `));
+    assert.doesNotMatch(message.text, /walrus/);
+    const lines = message.text.split('\n').filter((line) => !line.includes('Marker'));
+    const shorten = (line: string): string =>
+      line
+        .replace(/^• /, '')
+        .replace(/ #\d+/, '')
+        .replace(/ · ctx show \d+$/, '');
+    return { ...message, lines: lines.map(shorten) };
+  }
+
+  before(async () => {
+    hub = await startHub({ env: clock.env, args: ['--no-rate-limit'] });
+    chat = await ChatStandIn.start();
+    ada = await startProject(await joinTeam(hub, 'ada'), 'shop');
+    bob = await startProject(await joinTeam(hub, 'bob'), 'web');
+    await invited(hub, 'cy');
+    await invited(hub, 'dee');
+    await operate(hub, 'client', 'grant', 'dee', '--origins', 'web');
+    await share(ada, 'decision', 'old', 'From before', '-m', 'Ask @bob.');
+    await addChat(hub, chat, 'team');
+    for (const name of ['ada', 'bob', 'dee']) await operate(hub, 'chat', 'user', name, `U0${name.toUpperCase()}`);
+  });
+
+  after(async () => {
+    await hub.stop();
+    chat.close();
+    removeTempDirs();
+  });
+
+  it('has a new entry, but no task, plain edit or entry from before the chat', async () => {
+    await share(ada, 'decision', 'utc', 'Store UTC');
+    await share(ada, 'task', 'chore', 'Sweep the floor');
+    await edit(ada, 'Ask @bob.', 'Do ask @bob.');
+    const { lines, pings } = await readNews();
+    assert.deepEqual(lines, ['Decision: Store UTC · shop · shared by ada']);
+    assert.deepEqual(pings, []);
+  });
+
+  it('has each change of stage', async () => {
+    await share(ada, 'decision', 'rest', 'Use REST');
+    await readNews();
+    await share(ada, 'decision', 'grpc', 'Use gRPC', '--status', 'Proposed', '--replaces', 'rest');
+    assert.deepEqual((await readNews()).lines, ['Decision: Use gRPC · shop · proposed by ada']);
+    await ada.print('accept', 'grpc');
+    assert.deepEqual((await readNews()).lines.toSorted(), [
+      'Decision: Use REST · shop · replaced by ada',
+      'Decision: Use gRPC · shop · accepted by ada',
+    ]);
+    await ada.print('review', 'retire', 'grpc', 'The walrus left.');
+    assert.deepEqual((await readNews()).lines, ['Decision: Use gRPC · shop · retired by ada']);
+  });
+
+  it('has a draft and its merge, and pings for its mention once', async () => {
+    startBranch(bob, 'fonts');
+    await share(bob, 'decision', 'fonts', 'Host fonts', '-m', 'Fine with you, @ada?');
+    assert.deepEqual((await readNews()).lines, ['Decision: Host fonts · web · drafted by bob · for @U0ADA']);
+    mergeBranch(bob);
+    await bob.print('sync');
+    assert.deepEqual((await readNews()).lines, ['Decision: Host fonts · web · merged by bob']);
+  });
+
+  it('pings who is newly mentioned and may read the entry, and names those without a chat ID', async () => {
+    await share(ada, 'decision', 'keys', 'Rotate keys', '-m', 'Ask @bob, @cy, @dee, @ada and @nobody.');
+    assert.deepEqual((await readNews()).lines, ['Decision: Rotate keys · shop · shared by ada · for @U0BOB, cy']);
+
+    await share(ada, 'decision', 'logs', 'Keep logs', '-m', 'Ask @cy about logs.');
+    await readNews();
+    await edit(ada, 'Ask @cy about logs.', 'Ask @cy and @bob about logs.');
+    await share(ada, 'task', 'renew', 'Renew it, @bob');
+    await share(ada, 'task', 'unreadable', 'Only for @dee');
+    assert.deepEqual((await readNews()).lines, [
+      'Decision: Keep logs · shop · mention by ada · for @U0BOB',
+      'Task: Renew it, @bob · shop · mention by ada · for @U0BOB',
+    ]);
+  });
+
+  it('brings a reply to the author, and the answer to who asked', async () => {
+    await share(ada, 'decision', 'cache', 'Cache prices');
+    await ada.print('reply', 'cache', 'A note to myself');
+    assert.deepEqual((await readNews()).lines, ['Decision: Cache prices · shop · shared by ada']);
+
+    await bob.print('reply', 'shop/cache', 'For how long, walrus? @cy may know.');
+    assert.deepEqual((await readNews()).lines, ['Decision: Cache prices · shop · reply by bob · for @U0ADA, cy']);
+    await ada.print('reply', 'cache', 'An hour');
+    assert.deepEqual((await readNews()).lines, ['Decision: Cache prices · shop · reply by ada · for @U0BOB']);
+    await bob.print('flag', 'shop/cache', 'outdated', 'See @cy');
+    assert.deepEqual((await readNews()).lines, ['Decision: Cache prices · shop · mention by bob · for cy']);
+  });
+
+  it('has nothing that is retracted, hidden or erased within 30 seconds', async () => {
+    await share(ada, 'decision', 'oops', 'Oops', '-m', 'For @bob.');
+    await share(ada, 'decision', 'rude', 'Rude');
+    await bob.print('reply', 'shop/rude', 'Very');
+    const { sequence } = await bob.json<{ sequence: number }>('reply', 'shop/old', 'Never mind');
+    await clock.advance(29_000);
+    const retraction = await ada.run('retract', 'oops');
+    await operate(hub, 'hide', 'shop/rude');
+    await operate(hub, 'redact', String(sequence));
+    await clock.resume();
+    assert.doesNotMatch(succeeded(retraction).stderr, /chat/);
+    assert.deepEqual((await readNews()).lines, []);
+  });
+
+  it('says that the title was posted when an entry is retracted or hidden later', async () => {
+    await share(ada, 'decision', 'late', 'Too late');
+    await share(ada, 'decision', 'later', 'Much too late');
+    await readNews();
+    const notice = /title was already posted to the chat "team"/;
+    assert.match(succeeded(await ada.run('retract', 'late')).stderr, notice);
+    assert.match(succeeded(await hubCommand(hub.dataDir, 'hide', 'shop/later')).stderr, notice);
+  });
+
+  it('has only the projects and types that the chat may read', async () => {
+    const limited = await ChatStandIn.start();
+    await addChat(hub, limited, 'limited', '--projects', 'Web', '--types', 'Decisions');
+    await share(ada, 'decision', 'other', 'Other project', '-m', 'For @bob.');
+    await share(bob, 'learning', 'lesson', 'Other type', '-m', 'For @ada.');
+    await bob.print('reply', 'shop/other', 'A reply from web');
+    await share(bob, 'decision', 'within', 'Within limits');
+    await readNews();
+    assert.match((await limited.next()).text, /^Decision #\d+: Within limits · web · shared by bob · ctx show \d+$/);
+    await operate(hub, 'chat', 'remove', 'limited');
+    limited.close();
+  });
+
+  it("has no import and nothing from a new mirror's 500 ADRs, but what is merged afterward", async () => {
+    const line = { id: 'i1', type: 'decision', content: 'Imported\n\n@bob', origin: 'legacy', client: 'x@y' };
+    const file = path.join(ada.cwd, '..', 'import.jsonl');
+    fs.writeFileSync(file, `${JSON.stringify({ ...line, timestamp: new Date().toISOString() })}\n`);
+    await operate(hub, 'import', file);
+
+    const repository = await MirroredRepository.create('platform');
+    const folder = path.join(repository.maintainer.cwd, 'docs/adr');
+    fs.mkdirSync(folder, { recursive: true });
+    const writeAdr = (number: number): void => {
+      const text = `# ${number}. Choice ${number}\n\n## Status\n\nAccepted\n\n## Decision\n\nTake option ${number}, @bob.\n`;
+      fs.writeFileSync(path.join(folder, `${String(number).padStart(4, '0')}-choice.md`), text);
+    };
+    for (let number = 1; number <= 500; number++) writeAdr(number);
+    repository.push();
+    succeeded(await repository.add(hub));
+    assert.deepEqual((await readNews()).lines, []);
+
+    writeAdr(501);
+    await repository.merge(hub);
+    assert.deepEqual((await readNews()).lines, ['ADR-501: Choice 501 · platform · shared · for @U0BOB']);
+  });
+});
