@@ -114,7 +114,6 @@ export class ChatPoster {
       if (activity.unsaved === undefined && end !== undefined) {
         const outcome = await postNews(this.context, chat, end, this.signal);
         if (outcome === 'outdated') return;
-        if (outcome === 'indexing') return this.block(chat, activity, 'The hub is still indexing its entries.');
         activity.unsaved = outcome;
       }
       if (activity.unsaved !== undefined) await updateChat(this.context.engine, chat.name, activity.unsaved);

@@ -3,6 +3,7 @@
  * one. See ADR-12.
  */
 
+import { HubError } from '../../core/base/errors';
 import { HOUR_MS } from '../../core/base/units';
 import type { Cursor } from '../../core/model/protocol/log-line';
 import { findChat, pauseChat } from '../engine/chat-store';
@@ -34,7 +35,7 @@ const isUnchanged = (chat: Chat | undefined, { url, cursor }: Chat): boolean =>
 
 /**
  * @param chat as it was when the post became due
- * @returns `indexing` until the hub's index is complete, and `outdated` if the attempt has to start over
+ * @returns `outdated` if the attempt has to start over
  * @throws HubError, such as `id_conflict` if another node was quicker. Nothing was posted then.
  */
 export async function postNews(
@@ -42,7 +43,7 @@ export async function postNews(
   chat: StoredChat,
   end: Cursor,
   signal: AbortSignal,
-): Promise<Outcome | 'indexing' | 'outdated'> {
+): Promise<Outcome | 'outdated'> {
   const { engine, hiddenEntries } = context;
   const { revision, ...storedFields } = chat;
   const toOutcome =
@@ -59,7 +60,7 @@ export async function postNews(
   }
 
   const news = await findNews(context, chat, { afterSequence: chat.cursor.sequence, upToSequence: end.sequence });
-  if (news === undefined) return 'indexing';
+  if (news === undefined) throw new HubError('timeout', 'The hub is still indexing its entries.');
   if (news.length === 0) return toOutcome({ cursor: end, failure: undefined });
   const message = composeMessage(CHAT_FORMATS[chat.kind], news, context.getLinkedHub());
 

@@ -6,6 +6,7 @@ import { addResentMark } from '../../core/model/entry/backlog';
 import type { StampedEntry } from '../../core/model/entry/entry';
 import { encodeJsonString } from '../../core/model/protocol/log-line';
 import { stampedFields } from '../../core/model/protocol/requests';
+import { listChats } from '../state/chats';
 import type { AcceptedEntry } from '../state/commands';
 import { admitVersions, storeVersions } from './entrance';
 import type { MarkedLog } from './marked-log';
@@ -28,7 +29,9 @@ export async function importEntries(
   entries: readonly StampedEntry[],
 ): Promise<readonly ImportOutcome[]> {
   const stamp = (entry: StampedEntry): AcceptedEntry => ({ ...entry, content: encodeJsonString(entry.content) });
-  const results = await storeVersions(log.engine, await admitVersions(log, entries.map(addResentMark), { stamp }));
+  // An import is no news for a chat. A chat that is added later starts after it, so the entries then stay as they are.
+  const versions = listChats(log.engine.clients.table).length === 0 ? entries : entries.map(addResentMark);
+  const results = await storeVersions(log.engine, await admitVersions(log, versions, { stamp }));
   return results.map((result) =>
     result.kind === 'refused' ? { kind: 'refused', reason: result.error.message } : { kind: result.kind },
   );

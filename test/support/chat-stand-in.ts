@@ -10,7 +10,7 @@ import http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { text as readText } from 'node:stream/consumers';
-import { marked } from 'marked';
+import { marked, type MarkedToken } from 'marked';
 import { tempDir, until } from './processes';
 
 export const CHAT_KINDS = ['slack', 'mattermost', 'teams'] as const;
@@ -51,13 +51,14 @@ function readSlack({ text }: { text: string }): ShownMessage {
 
 /** Mattermost rewrites Slack's markup before it reads the Markdown. */
 function readMattermost({ text }: { text: string }): ShownMessage {
-  assert.ok(text.length > 0 && [...text].length <= 16_383, 'too long');
+  assert.ok(text.length > 0 && text.length <= 16_383, 'too long');
   const markdown = text
     .replaceAll(/<!(channel|here|all)>/g, '@$1')
     .replaceAll(/<@(\w+)>/g, '@$1')
     .replaceAll(/<([^\n<|>]+)\|([^|\n>]+)>/g, '[$2]($1)');
   const shown: ShownMessage = { text: '', links: [], pings: [] };
-  void marked.walkTokens(marked.lexer(markdown), (token) => {
+  void marked.walkTokens(marked.lexer(markdown), (anyToken) => {
+    const token = anyToken as MarkedToken;
     if (token.type === 'link' || token.type === 'image') shown.links.push(token.href);
     if (token.type === 'list_item') shown.text += shown.text === '' ? '' : '\n';
     if (token.type === 'codespan') shown.text += token.text;
@@ -118,7 +119,7 @@ function readTeams({ type, attachments }: TeamsMessage, bytes: number): ShownMes
 /** @throws if the service would reject the body */
 export function readMessage(kind: ChatKind, body: string): ShownMessage {
   const read = { slack: readSlack, mattermost: readMattermost, teams: readTeams }[kind];
-  const shown = read(JSON.parse(body), Buffer.byteLength(body));
+  const shown = read(JSON.parse(body) as TeamsMessage & { text: string }, Buffer.byteLength(body));
   return { ...shown, text: shown.text.replaceAll('\u200B', '') };
 }
 
