@@ -1,23 +1,14 @@
-/** Carries out `ctx hub chat`. Only the hub's machine can call this, because a chat gets titles without any token. */
+/** Carries out an operator's changes to chats, and writes them to the audit log. */
 
 import * as z from 'zod';
-import { HubError } from '../../core/base/errors';
+import { HubError, onHubError } from '../../core/base/errors';
 import { getPersonName } from '../../core/model/entry/entry';
 import { toSingleLine } from '../../core/model/entry/untrusted-text';
 import { isWithin } from '../../core/model/protocol/read-access';
 import { findChat, updateChat } from '../engine/chat-store';
 import { updateSharedItem } from '../engine/shared-store';
-import { createAction } from '../mirror/mirror-actions';
-import type { ControlAction } from '../server/http-routes';
 import { canBeMentioned } from '../server/mention-names';
-import {
-  type Chat,
-  type ChatSettings,
-  chatSettingsSchema,
-  parseChat,
-  type StoredChat,
-  toChatKey,
-} from '../state/chats';
+import { type Chat, type ChatSettings, parseChat, type StoredChat, toChatKey } from '../state/chats';
 import { indexUsers } from '../state/user-rows';
 import { type ChatContext, findNews } from './chat-context';
 import { formatLine, type Markup, type MessageLine } from './chat-format';
@@ -49,30 +40,20 @@ export const chatPreviewSchema = z.object({
 });
 export type ChatPreview = z.infer<typeof chatPreviewSchema>;
 
-const nameSchema = z.object({ name: z.string() });
-const userSchema = z.object({ name: z.string().optional(), user: z.string(), id: z.string().optional() });
-
 export class ChatAdmin {
   constructor(
     private readonly context: ChatContext,
     private readonly poster: ChatPoster,
   ) {}
 
-  createActions(): Readonly<Record<string, ControlAction>> {
-    const createChatAction = <T>(schema: z.ZodType<T>, handle: (parameters: T) => Promise<object>): ControlAction =>
-      createAction(schema, (parameters) => this.context.catchUp().then(() => handle(parameters)));
-    return {
-      // A node without a leader still lists what it knows.
-      chat_list: async () => {
-        if (this.context.engine.status().mayBeBehind !== true) await this.context.catchUp().catch(() => undefined);
-        return { chats: this.list() };
-      },
-      chat_preview: createChatAction(chatSettingsSchema, (settings) => this.preview(settings)),
-      chat_add: createChatAction(chatSettingsSchema, (settings) => this.add(settings)),
-      chat_remove: createChatAction(nameSchema, ({ name }) => this.remove(name)),
-      chat_resume: createChatAction(nameSchema.partial(), ({ name }) => this.resume(name)),
-      chat_user: createChatAction(userSchema, ({ name, user, id }) => this.linkUser(name, user, id)),
-    };
+  catchUp(): Promise<void> {
+    return this.context.catchUp();
+  }
+
+  /** A node without a leader still lists what it knows. */
+  async listLatest(): Promise<ChatStatus[]> {
+    if (this.context.engine.status().mayBeBehind !== true) await this.catchUp().catch(onHubError(() => undefined));
+    return this.list();
   }
 
   list(): ChatStatus[] {
@@ -80,7 +61,7 @@ export class ChatAdmin {
     return this.poster.listChats().map((chat) => describeChat(chat, sequence, this.poster.findBlocker(chat.name)));
   }
 
-  private async preview(settings: ChatSettings): Promise<ChatPreview> {
+  async preview(settings: ChatSettings): Promise<ChatPreview> {
     const { engine } = this.context;
     const hub = this.context.getLinkedHub();
     const upToSequence = engine.head().sequence;
@@ -95,7 +76,7 @@ export class ChatAdmin {
     };
   }
 
-  private async add(settings: ChatSettings): Promise<object> {
+  async add(settings: ChatSettings): Promise<object> {
     const { engine, audit } = this.context;
     const { name, kind, url, origins, types } = settings;
     parseWebhookUrl(url);
@@ -124,14 +105,14 @@ export class ChatAdmin {
     return this.describe(name);
   }
 
-  private async remove(name: string): Promise<object> {
+  async remove(name: string): Promise<object> {
     await updateChat(this.context.engine, this.requireChat(name).name, () => undefined);
     this.context.audit.note('chat_removed', { chat: name });
     return { name };
   }
 
   /** @param name without one, all chats are resumed */
-  private async resume(name: string | undefined): Promise<object> {
+  async resume(name: string | undefined): Promise<object> {
     const { engine, audit } = this.context;
     const chats = name === undefined ? this.poster.listChats() : [this.requireChat(name)];
     const resumed = chats.filter(({ paused, failure }) => paused === true || failure !== undefined);
@@ -150,11 +131,7 @@ export class ChatAdmin {
   }
 
   /** @param typedId undefined removes the link */
-  private async linkUser(
-    chatName: string | undefined,
-    typedUser: string,
-    typedId: string | undefined,
-  ): Promise<object> {
+  async linkUser(chatName: string | undefined, typedUser: string, typedId: string | undefined): Promise<object> {
     const { engine, audit } = this.context;
     const chat = this.requireChat(chatName);
     const name = getPersonName(typedUser.toLowerCase().replace(/^@/, ''));

@@ -5,6 +5,7 @@ import { HubError } from '../../core/base/errors';
 import type { StampedEntry } from '../../core/model/entry/entry';
 import { parseRequest } from '../../core/model/protocol/requests';
 import { limitsSchema, parseWithSchema } from '../../core/model/protocol/schemas';
+import { createChatActions } from '../chat/chat-actions';
 import type { ChatAdmin } from '../chat/chat-admin';
 import type { AdminRequest } from '../cluster/cluster-admin';
 import type { ClusterNode } from '../cluster/open';
@@ -101,7 +102,7 @@ export function createControlActions(deps: ControlDeps): ReadonlyMap<string, Con
     })),
     ...createMirrorActions(deps.mirrors),
     ...createOrganizationActions(deps.organizations, deps.mirrors),
-    ...deps.chats.createActions(),
+    ...createChatActions(deps.chats),
     loss_dismiss: async () => {
       const dismissed = await deps.dismissLoss();
       if (dismissed) deps.audit.note('loss_dismissed');

@@ -5,6 +5,7 @@
 
 import type { Bench, Group } from './bench';
 import { adoptionGroup } from './groups/adoption';
+import { chatGroup } from './groups/chat';
 import { checkGroup } from './groups/check';
 import { checkoutGuidesGroup } from './groups/checkout-guides';
 import { clusterGroup } from './groups/cluster';
@@ -62,6 +63,7 @@ const GROUPS: Readonly<Record<string, Group>> = {
   'project-home': projectHomeGroup,
   adoption: adoptionGroup,
   'share-to-seen': shareToSeenGroup,
+  chat: chatGroup,
   cluster: clusterGroup,
   postgres: postgresGroup,
 };
