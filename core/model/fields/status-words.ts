@@ -4,10 +4,10 @@
  */
 
 /**
- * Builds a pattern that matches any of the phrases. Phrases are grouped by first letter for speed.
+ * Builds one pattern for each first letter, which matches any of the phrases with that letter.
  * @param phrases separated by commas or newlines
  */
-export function buildPhrasePattern(phrases: string): string {
+export function buildPatternsByLetter(phrases: string): Map<string, string> {
   const suffixesByLetter = new Map<string, string[]>();
   // `ü` also matches `u` and `ue`.
   const foldedPhrases = foldText(phrases.replaceAll(/[äöü]/g, (letter) => `${foldText(letter)}e?`));
@@ -17,11 +17,21 @@ export function buildPhrasePattern(phrases: string): string {
     if (suffixes !== undefined) suffixes.push(text.slice(1));
     else if (text !== '') suffixesByLetter.set(text.charAt(0), [text.slice(1)]);
   }
-  return `(?:${[...suffixesByLetter].map(([firstLetter, suffixes]) => `${firstLetter}(?:${suffixes.join('|')})`).join('|')})`
-    .replaceAll('*', '[a-zа-я]{0,5}')
-    .replaceAll(' ', ' +')
-    .replaceAll('~', '(?= *$)');
+
+  const patternsByLetter = new Map<string, string>();
+  for (const [letter, suffixes] of suffixesByLetter) {
+    const pattern = `${letter}(?:${suffixes.join('|')})`
+      .replaceAll('*', '[a-zа-я]{0,5}')
+      .replaceAll(' ', ' +')
+      .replaceAll('~', '(?= *$)');
+    patternsByLetter.set(letter, pattern);
+  }
+  return patternsByLetter;
 }
+
+/** Builds a pattern that matches any of the phrases. They are grouped by first letter for speed. */
+export const buildPhrasePattern = (phrases: string): string =>
+  `(?:${[...buildPatternsByLetter(phrases).values()].join('|')})`;
 
 /** Lowercases text and strips accents from Latin letters. */
 export function foldText(text: string): string {

@@ -12,7 +12,7 @@ import { buildLabelPattern } from './labels';
 import { isAmendment, isPartialReplacement, markPartialReplacement } from './partial-replacement';
 import { markReplacementLimits } from './replacement-limits';
 import * as words from './status-words';
-import { buildPhrasePattern, foldText } from './status-words';
+import { buildPatternsByLetter, buildPhrasePattern, foldText } from './status-words';
 
 /** What a status means. An entry's stage also depends on its other versions and on Git, so it can be a draft. */
 export type DeclaredStage = 'current' | 'proposed' | 'obsolete';
@@ -21,31 +21,56 @@ const PROPOSED_WORDS = [words.POSTPONED_WORDS, ...Object.values(words.PROPOSED_W
 const CURRENT_WORDS = Object.values(words.CURRENT_WORDS).join('\n');
 
 const buildWordPattern = (phrases: string): string => `${buildPhrasePattern(phrases)}(?![a-z'])`;
-/** A lookahead that ensures a status word describes the entry itself, rather than modifying a following noun. */
-const STANDALONE_LOOKAHEAD = String.raw`(?= *$| +(?:[\d#]|(?!only)[a-z]+ly(?![a-z])|${buildWordPattern(words.TRAILING_WORDS)}))`;
-const buildLeadingStatusPattern = (phrases: string): RegExp =>
-  new RegExp(`^${buildWordPattern(phrases)}${STANDALONE_LOOKAHEAD}`);
+/** The lookahead ensures that a status word describes the entry itself, rather than modifying a following noun. */
+const buildStatusPattern = (phrases: string): string =>
+  String.raw`${buildWordPattern(phrases)}(?= *$| +(?:[\d#]|(?!only)[a-z]+ly(?![a-z])|${buildWordPattern(words.TRAILING_WORDS)}))`;
 
-const getLatinPatterns = lazy((): readonly (readonly [RegExp, DeclaredStage])[] => [
-  [new RegExp(`^${buildWordPattern(words.NOT_YET_WORDS)}`), 'proposed'],
-  [new RegExp(`^${buildWordPattern(words.NO_LONGER_WORDS)}`), 'obsolete'],
+type ClausePattern = Pick<RegExp, 'test'>;
+
+/**
+ * Matches clauses that start with one of the phrases, and then have the pattern. A pattern with all status words takes
+ * milliseconds to compile, and most clauses have none. So a clause is first compared with only the phrases that have
+ * its first letter.
+ */
+function matchAfterPhrase(phrases: string, buildPattern: () => string): ClausePattern {
+  const getStartsByLetter = lazy(() => {
+    const sources = buildPatternsByLetter(phrases);
+    return new Map([...sources].map(([letter, source]) => [letter, lazy(() => new RegExp(`^${source}(?![a-z'])`))]));
+  });
+  const getPattern = lazy(() => new RegExp(`^${buildPattern()}`));
+  const startsWithPhrase = (clause: string): boolean => {
+    const getStart = getStartsByLetter().get(clause.charAt(0));
+    return getStart?.().test(clause) === true;
+  };
+  return { test: (clause) => startsWithPhrase(clause) && getPattern().test(clause) };
+}
+
+const matchPhrase = (phrases: string): ClausePattern => matchAfterPhrase(phrases, () => '');
+const matchStatus = (phrases: string): ClausePattern => matchAfterPhrase(phrases, () => buildStatusPattern(phrases));
+const matchNegatedStatus = (phrases: string): ClausePattern =>
+  matchAfterPhrase(
+    words.NEGATION_WORDS,
+    () => `${buildWordPattern(words.NEGATION_WORDS)} *${buildStatusPattern(phrases)}`,
+  );
+
+const LATIN_PATTERNS: readonly (readonly [ClausePattern, DeclaredStage])[] = [
+  [matchPhrase(words.NOT_YET_WORDS), 'proposed'],
+  [matchPhrase(words.NO_LONGER_WORDS), 'obsolete'],
+  [matchNegatedStatus(CURRENT_WORDS), 'obsolete'],
+  [matchNegatedStatus(words.OBSOLETE_WORDS), 'current'],
+  [matchStatus(words.OBSOLETE_WORDS), 'obsolete'],
+  [matchStatus(PROPOSED_WORDS), 'proposed'],
+  [matchStatus(CURRENT_WORDS), 'current'],
+  // German and Dutch put the participle last: "durch 12 ersetzt".
   [
-    new RegExp(`^${buildWordPattern(words.NEGATION_WORDS)} *${buildWordPattern(CURRENT_WORDS)}${STANDALONE_LOOKAHEAD}`),
+    matchAfterPhrase('durch, von, door', () => `[a-z]+ [^,]{1,60} ${buildWordPattern(words.OBSOLETE_WORDS)} *$`),
     'obsolete',
   ],
   [
-    new RegExp(
-      `^${buildWordPattern(words.NEGATION_WORDS)} *${buildWordPattern(words.OBSOLETE_WORDS)}${STANDALONE_LOOKAHEAD}`,
+    matchAfterPhrase(
+      'no longer',
+      () => `no longer (?:${buildWordPattern(CURRENT_WORDS)}|appl|hold|exist|do(?:es|ne)? (?:this|it)|the case)`,
     ),
-    'current',
-  ],
-  [buildLeadingStatusPattern(words.OBSOLETE_WORDS), 'obsolete'],
-  [buildLeadingStatusPattern(PROPOSED_WORDS), 'proposed'],
-  [buildLeadingStatusPattern(CURRENT_WORDS), 'current'],
-  // German and Dutch put the participle last: "durch 12 ersetzt".
-  [new RegExp(`^(?:durch|von|door) [^,]{1,60} ${buildWordPattern(words.OBSOLETE_WORDS)} *$`), 'obsolete'],
-  [
-    new RegExp(`^no longer (?:${buildWordPattern(CURRENT_WORDS)}|appl|hold|exist|do(?:es|ne)? (?:this|it)|the case)`),
     'obsolete',
   ],
   [
@@ -54,15 +79,15 @@ const getLatinPatterns = lazy((): readonly (readonly [RegExp, DeclaredStage])[] 
   ],
   [/^(?:see|use) (?:adr|rfc)?[- #]*\d+ instead/, 'obsolete'],
   [/^.{1,40} (?:supersedes|replaces|obsoletes) (?:this|it)(?![a-z])/, 'obsolete'],
-]);
-const LEADING_WORD = new RegExp(`^(?:${buildWordPattern(words.LEADING_WORDS)}|l'|[\\d.]+(?= )) *`);
+];
+const getLeadingWordPattern = lazy(() => new RegExp(`^(?:${buildWordPattern(words.LEADING_WORDS)}|l'|[\\d.]+(?= )) *`));
 
 /** Looks for a status at the start of a clause, dropping filler words one by one: "this was rejected" -> "rejected". */
 function classifyLatinClause(clause: string): DeclaredStage | undefined {
   for (let remainingText = clause; remainingText !== '';) {
-    const match = getLatinPatterns().find(([pattern]) => pattern.test(remainingText));
+    const match = LATIN_PATTERNS.find(([pattern]) => pattern.test(remainingText));
     if (match !== undefined) return match[1];
-    const shortenedText = remainingText.replace(LEADING_WORD, '');
+    const shortenedText = remainingText.replace(getLeadingWordPattern(), '');
     if (shortenedText === remainingText) return undefined;
     remainingText = shortenedText;
   }
@@ -81,20 +106,20 @@ const buildCjkPattern = (phrases: string): RegExp =>
     'u',
   );
 
-const CJK_PATTERNS: readonly (readonly [RegExp, DeclaredStage])[] = [
+const getCjkPatterns = lazy((): readonly (readonly [RegExp, DeclaredStage])[] => [
   [buildCjkPattern(words.PROPOSED_WORDS_CJK), 'proposed'],
   [buildCjkPattern(words.OBSOLETE_WORDS_CJK), 'obsolete'],
   // If the verb has no object, it is read as passive, as in "replaced by 12".
   [/^(?:已|[^被由]*[被由].*)?(?:取代|替代|替换|替換|代替|覆盖)(?:了|(?:为|為) ?\S+)?$/u, 'obsolete'],
   [buildCjkPattern(words.CURRENT_WORDS_CJK), 'current'],
-];
+]);
 
 const CJK_CHARACTER = /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}]/u;
 
 function classifyClause(clause: string): DeclaredStage | undefined {
   const [trimmedClause = ''] = /[\p{L}\p{N}](?:.*[\p{L}\p{N}])?/su.exec(clause) ?? [];
   return CJK_CHARACTER.test(trimmedClause)
-    ? CJK_PATTERNS.find(([pattern]) => pattern.test(trimmedClause))?.[1]
+    ? getCjkPatterns().find(([pattern]) => pattern.test(trimmedClause))?.[1]
     : classifyLatinClause(trimmedClause);
 }
 
@@ -109,7 +134,10 @@ const CLAUSE_SEPARATOR = /[,;:.!?()[\]{}|/–—。、,;:()【】](?=\D|$)|\s-{1
  * 16, not the decision.
  */
 const REMOVAL_TITLE =
-  /^\W*(?:drop|remove|retire|replace|delete|stop|disable|deprecate|abandon|avoid|migrate|move|upgrade|phase out|get rid)(?!\p{L})/iu;
+  /^\W*(?:drop|remove|retire|replace|delete|stop|disable|deprecate|abandon|avoid|migrate|move|upgrade|phase out|get rid)(?!\p{L})/u;
+
+/** Here and below, the text is lowercased, because `\p{L}` takes several times as long to compile with the `i` flag. */
+const isRemovalTitle = (title: string): boolean => REMOVAL_TITLE.test(title.toLowerCase());
 
 /**
  * Classifies the text between two arrows, as in "Proposed → Accepted". The last status word wins, except that
@@ -123,7 +151,7 @@ function classifyArrowPart(text: string): DeclaredStage | undefined {
       .filter((status) => status !== undefined);
     // Any text after a colon is the reason for the status.
     if (statuses.length > 0) return statuses.findLast((status) => status !== 'proposed') ?? statuses.at(-1);
-    if (REMOVAL_TITLE.test(part)) return undefined;
+    if (isRemovalTitle(part)) return undefined;
   }
   return undefined;
 }
@@ -340,7 +368,7 @@ const isSuccessorField = (text: string, field: Field): boolean =>
   namesSuccessor(getProse(text, field).split('\n', 1)[0] ?? '');
 
 /** Matches rules such as "We do not use it any more", which shouldn't be mistaken for obsolescence notices. */
-const RULE_PHRASE = /^\W*(?:we|wir|do|don['’]t|use|see|not|no|nicht|kein\p{L}*)(?!\p{L})|: (?:an?|the) /iu;
+const RULE_PHRASE = /^\W*(?:we|wir|do|don['’]t|use|see|not|no|nicht|kein\p{L}*)(?!\p{L})|: (?:an?|the) /u;
 const BRACKET_MARKERS = [/^\W{0,9}[[(【]([^\])】]{2,60})[\])】]/u, /[[(【]([^[(【\])】]{2,60})[\])】]\W{0,9}$/u];
 const COLON_MARKER = /^\W{0,9}([^::]{3,30})[::] /u;
 const MAX_TITLE_LENGTH = 500;
@@ -350,7 +378,7 @@ const MAX_NOTICE_LENGTH = 100;
 function classifyTitle(title: string): DeclaredStage | undefined {
   if (title.length > MAX_TITLE_LENGTH) return undefined;
   if (/^\W*~~[^~]+~~\W*$/u.test(title)) return 'obsolete';
-  const markerPatterns = RULE_PHRASE.test(title) ? BRACKET_MARKERS : [...BRACKET_MARKERS, COLON_MARKER];
+  const markerPatterns = RULE_PHRASE.test(title.toLowerCase()) ? BRACKET_MARKERS : [...BRACKET_MARKERS, COLON_MARKER];
   const statuses = markerPatterns.map((pattern) => classifyWords(pattern.exec(title)?.[1] ?? ''));
   return statuses.find((status) => status !== undefined && status !== 'current');
 }
@@ -359,19 +387,20 @@ const NOTICE_LABEL =
   /^\W*(?:(?:note|notice|update|warning|hinweis|achtung|nota|remarque|attention|aviso|opmerking|uwaga|注意|備考|注)[:: *]+)?/iu;
 
 /** Matches words that describe technologies rather than decisions, such as "End of life" below "Drop Node 16". */
-const TECHNOLOGY_STATUS = /^\W*(?:end of life|eol|un(?:used|supported|maintained)|discontinued|legacy|dead)(?!\p{L})/iu;
+const TECHNOLOGY_STATUS = /^\W*(?:end of life|eol|un(?:used|supported|maintained)|discontinued|legacy|dead)(?!\p{L})/u;
 const DECISION_STATUS = /^\W*(?:super|reject|replaced by|withdrawn|overruled|revoked)/iu;
 
 /** Whether the line directly below the title is an obsolescence notice, such as `> **Superseded** by 12`. */
 function isObsoleteNotice(line: string, title: string): boolean {
   if (
     BOLD_LEAD_IN.test(line) ||
-    TECHNOLOGY_STATUS.test(line) ||
-    (REMOVAL_TITLE.test(title) && !DECISION_STATUS.test(line))
+    TECHNOLOGY_STATUS.test(line.toLowerCase()) ||
+    (isRemovalTitle(title) && !DECISION_STATUS.test(line))
   )
     return false;
   // Long unformatted lines are body text, not notices. Skipping those lines eliminates most of the CPU cost.
-  if ((line.length > MAX_NOTICE_LENGTH && /^[\p{L}\p{N}`]/u.test(line)) || RULE_PHRASE.test(line)) return false;
+  if ((line.length > MAX_NOTICE_LENGTH && /^[\p{L}\p{N}`]/u.test(line)) || RULE_PHRASE.test(line.toLowerCase()))
+    return false;
   const [firstClause = ''] = line
     .slice(0, MAX_TITLE_LENGTH)
     .replaceAll(/[*_`]+/g, '')
