@@ -67,10 +67,8 @@ const MODULES: readonly (readonly [words: readonly string[], load: () => Promise
   [['open'], () => import('./commands/open')],
   [['agent'], () => import('./commands/agent')],
   [['join'], () => import('./commands/join')],
-  [
-    ['connection', 'status', 'share', 'publish', 'sync', 'listen', 'register'],
-    () => import('./commands/connection/program'),
-  ],
+  [['connection', 'share', 'publish', 'sync', 'listen', 'register'], () => import('./commands/connection/program')],
+  [['status'], async () => ({ addTo: (await import('./commands/connection/status')).addStatusCommand })],
   [['projects'], () => import('./commands/projects')],
   [['uninstall'], () => import('./commands/uninstall')],
   [['doctor'], () => import('./doctor/doctor')],

@@ -37,7 +37,7 @@ import { findWaitingFolders, formatWaitingFolders } from './other-folders';
 import { addRegisterCommand } from './register';
 import { addSemanticSearchCommand } from './semantic-search';
 import { addShareCommand } from './share';
-import { addConnectionStatusCommand, addStatusCommand } from './status';
+import { addConnectionStatusCommand } from './status';
 import { addSubscribeCommands } from './subscription';
 import { summarizeUnshared } from './unshared-summary';
 
@@ -260,7 +260,6 @@ export function addTo(program: Command, context: CommandContext): void {
   }
 
   addShareCommand(program, 'share', context);
-  addStatusCommand(program, context);
 
   addConnectionStatusCommand(connectionCommand, context);
   addSubscribeCommands(connectionCommand, context);

@@ -17,7 +17,7 @@ import { describeUnreadEntryFiles } from '../../../core/client/project/entry-fil
 import { requireHubProject } from '../../../core/client/setup/reader-project';
 import { isExposed, isLeftToMirror, needsUserAction } from '../../../core/client/share-states/project-item';
 import { type ProjectStates, usesRules } from '../../../core/client/share-states/project-states';
-import { readIndexedVersions, readUnsettledStates } from '../../../core/client/share-states/unsettled-states';
+import { readUnsettledStates, readVersionsWithoutTexts } from '../../../core/client/share-states/unsettled-states';
 import { type Connection, getClientId, requireConnection } from '../../../core/client/state/connection-file';
 import { ensureHubFolder, type HubFolder } from '../../../core/client/state/hub-folder';
 import { openProjectSession } from '../../../core/client/transport/address-failover';
@@ -36,7 +36,7 @@ import { formatReadLimits, formatPendingApproval } from '../../../core/model/pro
 import { LEADERLESS_WARNING } from '../../../core/model/sync/sync-state';
 import { toCheckoutOptions } from '../../common/checkout-options';
 import { withGitMemory } from '../../common/git-memory';
-import { trySync } from '../../common/hub-operations';
+import type { trySync } from '../../common/hub-operations';
 import { openCommandCheckout } from '../../common/open-checkout';
 import {
   addCommand,
@@ -88,7 +88,8 @@ async function receiveUnlessCurrent(
   // The sync reports an unusable cache.
   const lastSync = await loadLastSync(folder, io.env, connection, createNoticePrinter(io)).catch(() => undefined);
   if (await lastSync?.isCurrentAt(hello)) return {};
-  const receive = () => trySync(folder.project.root, io, SYNC_TIMEOUT_MS, true);
+  const operations = await import('../../common/hub-operations');
+  const receive = () => operations.trySync(folder.project.root, io, SYNC_TIMEOUT_MS, true);
   return lastSync?.record(receive) ?? receive();
 }
 
@@ -135,7 +136,7 @@ async function collectStatus(
   const isHarmlessTimeout = syncResult?.isTimeout === true && isOnline && getLag(hub, cursor) === 0;
 
   // Bring the rules and the drafts up to date.
-  const readVersions = () => readIndexedVersions(folder, connection.project);
+  const readVersions = () => readVersionsWithoutTexts(folder, connection.project);
   if (isBrief && isOnline && (await usesRules(folder, await readVersions()))) {
     for (const { message } of await fetchWithheldRules({ paths, env, signal })) createNoticePrinter(io)(message);
   }

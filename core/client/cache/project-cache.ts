@@ -147,6 +147,7 @@ function listProjectNames({ dir }: HubFolder, { hub_id, project }: Connection): 
  * @param afterSequence only classify entries after this sequence number, such as a batch that just arrived
  * @param findsUnfiled whether to set `unfiledSequences`: the entries that this folder has sent, but that neither its
  * files nor its branch's commits have. Finding them may need Git.
+ * @param loadIndex lets a caller share the folder's index, because loading it looks at every entry file
  */
 export async function buildCacheView(
   folder: HubFolder,
@@ -154,12 +155,13 @@ export async function buildCacheView(
   cache: EntryCache,
   afterSequence = 0,
   findsUnfiled = false,
+  loadIndex = (): Promise<LocalIndex> => LocalIndex.load(folder.project, connection.project, folder.env),
 ): Promise<CacheView> {
   const { project, types = ENTRY_TYPES, origins } = connection;
   const projectNames = listProjectNames(folder, connection);
 
   // Unreadable files are reported when the entries are loaded.
-  const index = await LocalIndex.load(folder.project, project, folder.env).catch(onHubError(() => undefined));
+  const index = await loadIndex().catch(onHubError(() => undefined));
   const hashesById = new Map<string, string>();
   for (const entry of index?.entries ?? []) {
     hashesById.set(entry.id, entry.sha256);

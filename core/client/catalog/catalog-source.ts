@@ -149,9 +149,11 @@ export class CatalogSource {
 
   private readonly loadCacheView = lazy(async () => {
     const cache = await this.findCache();
-    const { env, askGit = askAfresh } = this.options;
-    const folder = cache && { ...ensureHubFolder(this.reader, env), askGit };
-    return folder && buildCacheView(folder, cache.connection, cache.entries, 0, true);
+    if (cache === undefined) return undefined;
+    const { paths, project, env, askGit = askAfresh } = this.options;
+    const folder = { ...ensureHubFolder(this.reader, env), askGit };
+    const hasSameIndex = this.reader.root === paths.root && cache.connection.project === project;
+    return buildCacheView(folder, cache.connection, cache.entries, 0, true, hasSameIndex ? this.loadIndex : undefined);
   });
 
   readonly warn = (message: string): void => {

@@ -57,9 +57,11 @@ function readVersionsStamp(folder: HubFolder | undefined): string {
 export function updateTerms(entries: readonly IndexedEntry[], known: IndexData | undefined): TermTable {
   const table = known?.readTerms?.();
   const knownRows = new Map(known && listEntries(known).map((entry, row) => [getTextKey(entry), row]));
-  const builder = new TermTableBuilder();
-  for (const entry of entries) {
-    const knownRow = knownRows.get(getTextKey(entry));
+  const rows = entries.map((entry) => knownRows.get(getTextKey(entry)));
+  const usedRows = new Set(rows.filter((row) => row !== undefined));
+  const builder = new TermTableBuilder(usedRows.size === knownRows.size ? table : undefined);
+  for (const [index, entry] of entries.entries()) {
+    const knownRow = rows[index];
     if (table !== undefined && knownRow !== undefined) builder.copyRow(table, knownRow);
     else builder.addRow(countEntryTerms(toFileEntry(entry)));
   }
@@ -140,6 +142,20 @@ export class LocalIndex {
     const index = new LocalIndex(file, data, hasChanged || last?.hasChanged === true);
     indexesByFile.set(file, index);
     return index;
+  }
+
+  /** Like {@link load}, but looks at no entry file if the ledger and the outbox are unchanged. Any version may lack its text. */
+  static async loadVersions(paths: ProjectPaths, project: string, env: Env): Promise<VersionIndex | undefined> {
+    const file = getIndexPath(paths, env);
+    const stored = indexesByFile.has(file) ? undefined : readIndexFile(file);
+    // `load` would hand out a remembered index as it is, so it must not lack the retracted entries.
+    const isWhole = stored?.files.every(({ isPartial }) => isPartial !== true) === true;
+    if (isWhole) indexesByFile.set(file, new LocalIndex(file, stored, false));
+
+    const last = indexesByFile.get(file);
+    const stamp = readVersionsStamp(findHubFolder(paths, env));
+    if (last?.versions !== undefined && stamp !== '' && stamp === last.data.versionsStamp) return last.versions;
+    return (await LocalIndex.load(paths, project, env)).versions;
   }
 
   get files(): readonly IndexedFile[] {

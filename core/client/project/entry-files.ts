@@ -131,7 +131,8 @@ function readFolder(folder: string): readonly fs.Dirent[] {
 function listFiles(folder: string, isListed: (name: string) => boolean): string[] {
   const files: string[] = [];
   for (const dirent of readFolder(folder)) {
-    const file = path.join(folder, dirent.name);
+    // Both parts are normalized, and `path.join` would take longer than reading a folder with thousands of entries.
+    const file = folder + path.sep + dirent.name;
     if (!dirent.isDirectory()) {
       if (isListed(dirent.name)) files.push(file);
     } else if (!dirent.name.startsWith('.')) {

@@ -114,6 +114,14 @@ export async function readIndexedVersions(folder: HubFolder, project: string): P
   return index?.versions ?? readVersions(folder);
 }
 
+/** Like {@link readIndexedVersions}, for a caller that needs no texts. It usually looks at no entry file. */
+export async function readVersionsWithoutTexts(folder: HubFolder, project: string): Promise<VersionIndex> {
+  const versions = await LocalIndex.loadVersions(folder.project, project, folder.env).catch(
+    onHubError(() => undefined),
+  );
+  return versions ?? readVersions(folder);
+}
+
 /**
  * Like `readProjectStates`, but leaves out the entries whose text the hub already has, and the locations of the others.
  * @throws HubError if a file can't be read, or isn't UTF-8

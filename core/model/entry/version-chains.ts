@@ -23,9 +23,8 @@ export function buildVersionChains<V extends Version>(versions: Iterable<V>): Re
     positions.set(version, positions.size);
     const { id, supersedes = id } = version;
     // Join the predecessor's chain, or else one that a successor has already started, or else start a new one.
-    const [chain = [], laterChain = chain] = [chains.get(supersedes), chains.get(id)].filter(
-      (existingChain) => existingChain !== undefined,
-    );
+    const chain = chains.get(supersedes) ?? chains.get(id) ?? [];
+    const laterChain = chains.get(id) ?? chain;
     // After a restore, a version can arrive after its successor and connect two chains.
     if (laterChain !== chain) {
       chain.push(...laterChain);

@@ -50,35 +50,49 @@ export function countEntryTerms(entry: Pick<Searchable, 'content' | 'origin' | '
   return counts;
 }
 
+const toCell = (index: number, count: number): number => index * (MAX_COUNT + 1) + count;
+
 export class TermTableBuilder {
   private readonly indexesByTerm = new Map<string, number>();
-  private readonly cells: number[] = [];
+  private readonly rows: Uint32Array[] = [];
   private readonly rowEnds: number[] = [];
   /** For each table that rows are copied from, what its terms' indexes are here, or -1 if no row has had one yet. */
   private readonly indexMaps = new Map<TermTable, Int32Array>();
 
+  /** @param base a table of which every row will be copied. Its terms then keep their indexes, which is much faster. */
+  constructor(private readonly base?: TermTable) {
+    for (const term of base?.vocabulary ?? []) this.indexesByTerm.set(term, this.indexesByTerm.size);
+  }
+
   addRow(counts: TermCounts): void {
-    for (const [term, count] of counts) this.addCell(this.addTerm(term), Math.min(count, MAX_COUNT));
-    this.rowEnds.push(this.cells.length);
+    const cells: number[] = [];
+    for (const [term, count] of counts) cells.push(toCell(this.addTerm(term), Math.min(count, MAX_COUNT)));
+    this.addCells(new Uint32Array(cells));
   }
 
   /** Copies another table's row. Terms that only its other rows have stay behind, because those may be retracted. */
   copyRow(table: TermTable, row: number): void {
     const { vocabulary, cells, rowEnds } = table;
+    const rowCells = cells.subarray(rowEnds[row - 1] ?? 0, rowEnds[row] ?? 0);
+    if (table === this.base) return this.addCells(rowCells);
+
     const indexes = this.indexMaps.get(table) ?? new Int32Array(vocabulary.length).fill(-1);
     this.indexMaps.set(table, indexes);
 
-    for (let offset = rowEnds[row - 1] ?? 0, end = rowEnds[row] ?? 0; offset < end; offset++) {
-      const cell = cells[offset] ?? 0;
+    const newCells = new Uint32Array(rowCells.length);
+    for (let offset = 0; offset < rowCells.length; offset++) {
+      const cell = rowCells[offset] ?? 0;
       const oldIndex = cell >>> COUNT_BITS;
       if (indexes[oldIndex] === -1) indexes[oldIndex] = this.addTerm(vocabulary[oldIndex] ?? '');
-      this.addCell(indexes[oldIndex] ?? 0, cell & MAX_COUNT);
+      newCells[offset] = toCell(indexes[oldIndex] ?? 0, cell & MAX_COUNT);
     }
-    this.rowEnds.push(this.cells.length);
+    this.addCells(newCells);
   }
 
   build(): TermTable {
-    return { vocabulary: [...this.indexesByTerm.keys()], cells: new Uint32Array(this.cells), rowEnds: this.rowEnds };
+    const cells = new Uint32Array(this.rowEnds.at(-1) ?? 0);
+    for (const [row, rowCells] of this.rows.entries()) cells.set(rowCells, this.rowEnds[row - 1] ?? 0);
+    return { vocabulary: [...this.indexesByTerm.keys()], cells, rowEnds: this.rowEnds };
   }
 
   /** @returns the term's index in the vocabulary */
@@ -90,8 +104,9 @@ export class TermTableBuilder {
     return index;
   }
 
-  private addCell(index: number, count: number): void {
-    this.cells.push(index * (MAX_COUNT + 1) + count);
+  private addCells(rowCells: Uint32Array): void {
+    this.rows.push(rowCells);
+    this.rowEnds.push((this.rowEnds.at(-1) ?? 0) + rowCells.length);
   }
 }
 
