@@ -18,19 +18,22 @@ export interface IndexData {
   readonly readTerms: (() => TermTable) | undefined;
 }
 
-type StoredEntryRecord = Omit<IndexedEntry, 'file' | 'type' | 'readText'> & { readonly byteLength: number };
+type StoredEntryRecord = Omit<IndexedEntry, 'file' | 'type' | 'readText' | 'readBytes'> & {
+  readonly byteLength: number;
+};
 
 interface Header extends Pick<IndexData, 'project' | 'versionsStamp' | 'versions'> {
   readonly files: readonly (Omit<IndexedFile, 'entries'> & { readonly entries: readonly StoredEntryRecord[] })[];
 }
 
-function restore({ header, readTerms, takeText }: TextStore): IndexData {
+function restore({ header, readTerms, takeBytes }: TextStore): IndexData {
   const { files, ...data } = header as Header;
   const restoredFiles = files.map(({ entries, ...indexedFile }) => {
     const { file, type } = indexedFile;
-    const restored = entries.map((record) =>
-      Object.assign(record, { file, type, readText: takeText(record.byteLength) }),
-    );
+    const restored = entries.map((record) => {
+      const readBytes = takeBytes(record.byteLength);
+      return Object.assign(record, { file, type, readBytes, readText: () => readBytes().toString() });
+    });
     return { ...indexedFile, entries: restored };
   });
   return { ...data, files: restoredFiles, readTerms };
@@ -38,9 +41,15 @@ function restore({ header, readTerms, takeText }: TextStore): IndexData {
 
 function encode({ files, readTerms, ...data }: IndexData): Buffer {
   return encodeTextStore(readTerms?.(), (addText): Header => {
-    const toRecord = ({ file: _file, type: _type, readText, ...entry }: IndexedEntry): StoredEntryRecord => ({
+    const toRecord = ({
+      file: _file,
+      type: _type,
+      readText,
+      readBytes,
+      ...entry
+    }: IndexedEntry): StoredEntryRecord => ({
       ...entry,
-      byteLength: addText(readText()),
+      byteLength: addText(readBytes?.() ?? readText()),
     });
     return { ...data, files: files.map((file) => ({ ...file, entries: file.entries.map(toRecord) })) };
   });

@@ -30,6 +30,8 @@ export interface IndexedEntry extends Omit<FileEntry, 'content'>, Pick<EntryView
   readonly mayReplace?: true | undefined;
   /** A query needs the text of few entries, so it is decoded on demand. */
   readonly readText: () => string;
+  /** Set if the text is from the stored index, so that saving it again needn't decode and encode it. */
+  readonly readBytes?: () => Buffer;
 }
 
 interface FileWarning {

@@ -15,6 +15,8 @@ export interface TextStore {
   readonly readTerms: (() => TermTable) | undefined;
   /** Returns a function that decodes the next text. Call it once for each text, in order. */
   readonly takeText: (byteLength: number) => () => string;
+  /** Like `takeText`, but the function doesn't decode the text. */
+  readonly takeBytes: (byteLength: number) => () => Buffer;
 }
 
 function decode(bytes: Buffer): TextStore {
@@ -32,12 +34,16 @@ function decode(bytes: Buffer): TextStore {
   });
 
   let offset = textsStart;
-  const takeText = (byteLength: number): (() => string) => {
+  const takeBytes = (byteLength: number): (() => Buffer) => {
     const start = offset;
     offset += byteLength;
-    return () => bytes.toString('utf8', start, start + byteLength);
+    return () => bytes.subarray(start, start + byteLength);
   };
-  return { header, readTerms: tableLength === 0 ? undefined : readTerms, takeText };
+  const takeText = (byteLength: number): (() => string) => {
+    const readBytes = takeBytes(byteLength);
+    return () => readBytes().toString();
+  };
+  return { header, readTerms: tableLength === 0 ? undefined : readTerms, takeText, takeBytes };
 }
 
 /**
@@ -55,11 +61,11 @@ export function readTextStore<T>(file: string, restore: (store: TextStore) => T)
 /** @param buildHeader gets a function that stores a text, and returns the length to pass to `takeText` */
 export function encodeTextStore(
   terms: TermTable | undefined,
-  buildHeader: (addText: (text: string) => number) => object,
+  buildHeader: (addText: (text: string | Buffer) => number) => object,
 ): Buffer {
   const texts: Buffer[] = [];
   const header = buildHeader((text) => {
-    const bytes = Buffer.from(text);
+    const bytes = typeof text === 'string' ? Buffer.from(text) : text;
     texts.push(bytes);
     return bytes.length;
   });

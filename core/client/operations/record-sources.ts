@@ -1,6 +1,7 @@
 /** Records where the text of a version is, so that the sender can hold it if it changes there before it is sent. */
 
 import path from 'node:path';
+import { decodeTextFile } from '../../base/decode';
 import { sha256Hex } from '../../machine/files/sha256';
 import { readCurrentBranch } from '../../machine/git/default-branch';
 import { findRepositoryRoot } from '../../machine/git/repository';
@@ -9,7 +10,7 @@ import type { PublishedEntry, QueuedSource } from '../../model/entry/entry';
 import { isRuleEntryId } from '../../model/entry/rule-id';
 import { parseRecordContent } from '../../model/fields/record-content';
 import type { EntryVersion, VersionIndex } from '../outbox/entry-versions';
-import { readSourceFile } from '../outbox/queued-source';
+import { readSourceBytes } from '../outbox/queued-source';
 import { hashContentWording, hashFileWording } from '../outbox/wording-hash';
 import { SharedTexts } from '../share-states/shared-texts';
 import type { Step } from './change';
@@ -17,11 +18,11 @@ import type { LoadedProject } from './loaded-project';
 
 async function describeSource(loaded: LoadedProject, file: string, isWholeFile: boolean): Promise<QueuedSource> {
   const { root } = loaded.paths;
-  const text = (await readSourceFile(root, file)) ?? '';
+  const bytes = (await readSourceBytes(root, file)) ?? new Uint8Array();
   const source = {
     file: path.relative(root, file).replaceAll(path.sep, '/'),
-    sha256: sha256Hex(text),
-    wording: isWholeFile ? hashFileWording(text) : undefined,
+    sha256: sha256Hex(bytes),
+    wording: isWholeFile ? hashFileWording(decodeTextFile(bytes) ?? '') : undefined,
   };
   if (findRepositoryRoot(root) === undefined) return source;
   const [branch, commit] = await Promise.all([loaded.askGit(readCurrentBranch, root), loaded.askGit(findHead, root)]);

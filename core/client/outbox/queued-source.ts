@@ -22,8 +22,12 @@ export function lacksSource(version: PublishedEntry): boolean {
 }
 
 /** @returns undefined if the file is missing or unreadable */
+export const readSourceBytes = (root: string, file: string): Promise<Buffer | undefined> =>
+  fsp.readFile(path.resolve(root, file)).catch(() => undefined);
+
+/** Like {@link readSourceBytes}, but decodes the text. */
 export async function readSourceFile(root: string, file: string): Promise<string | undefined> {
-  const bytes = await fsp.readFile(path.resolve(root, file)).catch(() => undefined);
+  const bytes = await readSourceBytes(root, file);
   return bytes && decodeTextFile(bytes);
 }
 
@@ -34,7 +38,7 @@ export async function selectTouched(root: string, versions: readonly PublishedEn
   for (const version of versions) {
     const source = version.queued_from;
     if (source === undefined || source === false) continue;
-    const hash = hashes.get(source.file) ?? sha256Hex((await readSourceFile(root, source.file)) ?? '');
+    const hash = hashes.get(source.file) ?? sha256Hex((await readSourceBytes(root, source.file)) ?? '');
     hashes.set(source.file, hash);
     if (hash !== source.sha256) touched.push(version);
   }

@@ -33,15 +33,17 @@ const chooseMainRemote = (remotes: readonly string[]): string | undefined =>
   USUAL_REMOTES.find((name) => remotes.includes(name)) ?? remotes[0];
 
 /** Finds the remote that was cloned. In a fork, the default branch is on another one. */
-export const findMainRemote = async (cwd: string): Promise<string | undefined> =>
-  chooseMainRemote(await readGitLines(cwd, ['remote']));
+export async function findMainRemote(cwd: string, askGit: AskGit = askAfresh): Promise<string | undefined> {
+  const remoteUrls = await askGit(readRemoteUrls, cwd);
+  return chooseMainRemote([...remoteUrls.keys()]);
+}
 
 /**
  * Lists the main remote's addresses, starting with the one that teammates know. `url.<base>.insteadOf` can expand an
  * abbreviation such as `gh:acme/shop`, but it can also replace a complete address with that of one user's mirror.
  */
 export async function listMainRemoteUrls(cwd: string, askGit: AskGit = askAfresh): Promise<readonly string[]> {
-  const remote = await askGit(findMainRemote, cwd);
+  const remote = await findMainRemote(cwd, askGit);
   return remote === undefined ? [] : askGit(listUrlsOfRemote, cwd, remote);
 }
 
@@ -56,7 +58,7 @@ async function listUrlsOfRemote(cwd: string, remote: string): Promise<readonly s
 
 /** Finds the main remote, if the clone fetches only some of its branches. */
 export async function findPartlyFetchedRemote(cwd: string, askGit: AskGit): Promise<string | undefined> {
-  const remote = await askGit(findMainRemote, cwd);
+  const remote = await findMainRemote(cwd, askGit);
   const refspecs = remote === undefined ? [] : await askGit(listFetchRefspecs, cwd, remote);
   const fetchesAll =
     refspecs.length === 0 || refspecs.some((refspec) => refspec.includes('refs/heads/*') || refspec.includes('refs/*'));
@@ -95,7 +97,7 @@ async function readBranchRefs(cwd: string): Promise<BranchFacts['refs']> {
  * @returns undefined if the repository doesn't show which branch is the default, as in a single-branch clone
  */
 export async function findDefaultBranch(cwd: string, askGit: AskGit = askAfresh): Promise<DefaultBranch | undefined> {
-  const [facts, settingName] = await Promise.all([askGit(readBranchFacts, cwd), askGit(readBranchSetting, cwd)]);
+  const [facts, settingName] = await Promise.all([readBranchFacts(cwd, askGit), askGit(readBranchSetting, cwd)]);
   const branch = await chooseBranch(cwd, facts, settingName, askGit);
   if (branch === undefined || settingName !== undefined || !isGuess(branch, facts)) return branch;
   // A clone of just the default branch has the remote's HEAD. In a clone of just `develop`, that name proves nothing.
@@ -113,11 +115,14 @@ function isGuess({ ref, name, remoteUrl }: DefaultBranch, { refs, remoteUrls }: 
 export const findHostDefaultBranch = async (cwd: string): Promise<DefaultBranch | undefined> =>
   chooseBranch(cwd, await readBranchFacts(cwd), undefined);
 
-async function readBranchFacts(cwd: string): Promise<BranchFacts> {
+const readInitialBranchName = (cwd: string): Promise<string | undefined> =>
+  tryGit(cwd, ['config', '--get', 'init.defaultBranch']);
+
+async function readBranchFacts(cwd: string, askGit: AskGit = askAfresh): Promise<BranchFacts> {
   const [refs, remoteUrls, initialName] = await Promise.all([
-    readBranchRefs(cwd),
-    readRemoteUrls(cwd),
-    tryGit(cwd, ['config', '--get', 'init.defaultBranch']),
+    askGit(readBranchRefs, cwd),
+    askGit(readRemoteUrls, cwd),
+    askGit(readInitialBranchName, cwd),
   ]);
   return { refs, remoteUrls, initialName };
 }
