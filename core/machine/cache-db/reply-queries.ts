@@ -40,8 +40,14 @@ export class ReplyQueries {
   ) {}
 
   count(versions: Versions): number {
-    const [row] = this.sql.all(`select count(*) n from replies where ${ON_ENTRY}`, ...this.toEntryValues(versions));
-    return Number(row?.['n']);
+    // A feed counts for each of its entries, and most have one version. Passing lists would take twice as long.
+    const query = 'select type, count(*) n from replies where origin = ? and version_id = ? group by type';
+    let count = 0;
+    for (const id of new Set(this.source.listIds(versions))) {
+      const rows = this.sql.all(query, versions[0].origin, id);
+      for (const row of rows) if (versions.some(({ type }) => type === row['type'])) count += Number(row['n']);
+    }
+    return count;
   }
 
   listNewest(versions: Versions, limit: number): EntryNotes {
@@ -129,17 +135,19 @@ export class ReplyQueries {
   ): VersionName[] {
     const person = getPersonName(client);
     const query = `with replied as (
-        select origin, version_id, max(iif(person != ? and ${IN_RANGE}, sequence, 0)) last, max(person = ?) has_replied
-        from replies indexed by replies_by_version group by origin, version_id having last > 0)
-      select replied.origin, version_id from replied left join entries on id = version_id and +entries.origin = replied.origin
-      where has_replied or id is null or newest is not null or supersedes is not null
-        or instr(line, ?) or (replied.origin ${IN_LIST} and instr(line, ?))
-        or version_id in (select version_id from notes where person = ?)
-        or version_id in (select version_id from replies where sequence ${IN_LIST})
-      order by last desc`;
-    const replyValues = [person, ...toRangeValues(range), person];
+        select distinct origin, version_id from replies indexed by replies_by_version where sequence > ?),
+      involved as materialized (
+        select replied.* from replied left join entries on id = version_id and +entries.origin = replied.origin
+        where id is null or newest is not null or supersedes is not null
+          or instr(line, ?) or (replied.origin ${IN_LIST} and instr(line, ?))
+          or version_id in (select version_id from notes where person = ?)
+          or version_id in (select version_id from replies indexed by replies_by_version where person = ?)
+          or version_id in (select version_id from replies where sequence ${IN_LIST}))
+      select origin, version_id from involved cross join replies indexed by replies_by_version using (origin, version_id)
+      where person != ? and ${IN_RANGE} group by origin, version_id order by max(sequence) desc`;
     const authorValues = [`"client":"${person}`, JSON.stringify(projects), `"client":"${REPOSITORY_CLIENT_PREFIX}`];
-    const rows = this.sql.all(query, ...replyValues, ...authorValues, person, JSON.stringify([...mentioning]));
+    const involvedValues = [...authorValues, person, person, JSON.stringify([...mentioning])];
+    const rows = this.sql.all(query, range.afterSequence, ...involvedValues, person, ...toRangeValues(range));
     return rows.map((row) => ({ origin: String(row['origin']), id: String(row['version_id']) }));
   }
 
