@@ -111,10 +111,16 @@ Example:
   remove: '\nExample:\n  $ ctx hub chat remove team\n',
 };
 
-/** The usual error for a surplus argument would print it, and it is probably the URL. */
-function rejectSurplusArguments(_: Command, command: Command): void {
-  if (command.args.length > 1)
-    throw new HubError('usage', 'Give only the name of the chat.', { advice: URL_ARGUMENT_ADVICE });
+/** The usual errors for a surplus argument or an unknown option would print it, and it is probably the URL. */
+function rejectUrlArgument(_: Command, command: Command): void {
+  if (command.args.length === 1 && command.getOptionValue('url') === undefined) return;
+  throw new HubError('usage', 'Give only the name of the chat.', { advice: URL_ARGUMENT_ADVICE });
+}
+
+/** `list` is the default, so it gets a mistyped command as its argument. */
+function rejectUnknownCommand(_: Command, command: Command): void {
+  if (command.args.length === 0) return;
+  throw new HubError('usage', 'Put list, add, user, resume or remove right after "ctx hub chat".');
 }
 
 export function addChatCommands(hub: Command, context: HubCommandContext): void {
@@ -129,7 +135,8 @@ export function addChatCommands(hub: Command, context: HubCommandContext): void 
     HELP.list,
     listChats,
   );
-  chat.addCommand(list.copyInheritedSettings(chat), { isDefault: true });
+  list.copyInheritedSettings(chat).allowExcessArguments().hook('preAction', rejectUnknownCommand);
+  chat.addCommand(list, { isDefault: true });
   addHubCommand(chat, context, 'add <name>', 'Add a chat, and post a test', HELP.add, addChat)
     .option('--projects <projects>', 'Post only these comma-separated projects')
     .option('--all-projects', 'Post all projects, including future ones')
@@ -137,8 +144,9 @@ export function addChatCommands(hub: Command, context: HubCommandContext): void 
     .option('--kind <kind>', `${CHAT_KINDS.join(', ')} (default: from the URL)`)
     .option('--url-file <file>', "File with the webhook's URL (- for standard input)")
     .option('-y, --yes', "Don't ask for confirmation")
+    .addOption(chat.createOption('--url <url>').hideHelp())
     .allowExcessArguments()
-    .hook('preAction', rejectSurplusArguments);
+    .hook('preAction', rejectUrlArgument);
   addHubCommand(chat, context, 'user <user> [id]', 'Link a user to their ID in a chat', HELP.user, linkUser)
     .option('--chat <name>', 'The chat, if the hub has several')
     .option('--remove', 'Stop pinging the user');

@@ -37,6 +37,7 @@ const ELSEWHERE: readonly (readonly [why: string, commands: RegExp])[] = [
   ['needs the machine of the hub or an invitation', /^connection register$/],
   ['needs a Git repository', /^(?:check --(?:base|staged)|review --diff)/],
   ['needs a mirror', /^hub mirror --(?:now|resume|reread|org$|remove https:)/],
+  ['needs a chat', /^hub chat \w+ team$/],
   ['needs a Git host or a CI runner', /^ci\b/],
   ['is prose', /^(?:cannot|can't|won't) /],
   ['ends the connection', /^(?:connection (?:unregister|move)|uninstall)/],

@@ -137,6 +137,8 @@ describe('ctx hub chat', () => {
     assert.match((await add('--all-projects')).text, /pass --yes/);
     assert.match((await run('chat', 'add', chat.url, '--all-projects')).text, /--url-file/);
     assert.match((await run('chat', 'add', 'team', chat.url, '--all-projects')).text, /--url-file/);
+    assert.match((await run('chat', 'add', 'team', `--url=${chat.url}`, '--all-projects')).text, /--url-file/);
+    assert.match((await run('chat', 'ad', chat.url)).text, /list, add, user/);
     assert.equal(chat.requestCount, 0);
     assert.match((await add('--projects', 'shpo', '--yes')).text, /no project "shpo"/);
   });
