@@ -55,7 +55,8 @@ async function measure(bench: Bench, size: number): Promise<Row[]> {
       const startMs = performance.now();
       for (let sent = 0; sent < count; sent += BATCH_SIZE) {
         const entries = Array.from({ length: Math.min(BATCH_SIZE, count - sent) }, () => {
-          const { content } = texts.entryAt(sharedCount);
+          // The benchmarks' socket sends only ASCII.
+          const content = texts.entryAt(sharedCount).content.replaceAll(/\P{ASCII}/gu, '?');
           return {
             id: `new-${sharedCount++}`,
             type: 'decision',
