@@ -88,8 +88,7 @@ const MAX_CHECKED_SOURCES = 100;
 /** How many of the hub's recent entries are loaded. Even short ones fill a result. */
 const MAX_RECENT_ENTRIES = 200;
 
-const OLDER_ENTRIES_NOTICE =
-  'Older entries from other projects were not checked. Find them with search_team_knowledge.';
+const OLDER_ENTRIES_NOTICE = 'Older entries on the hub were not checked. Find them with search_team_knowledge.';
 
 /**
  * Selects the entries that are new since a time, newest first. An entry's time is when it last changed on the hub in a

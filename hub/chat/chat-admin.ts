@@ -98,6 +98,7 @@ export class ChatAdmin {
         ...settings,
         users: previous?.kind === kind ? previous.users : [],
         cursor: continues ? previous.cursor : engine.head(),
+        postedAt: new Date().toISOString(),
         runner: engine.nodeId,
       };
     });

@@ -5,7 +5,7 @@ import type { LinkedHub } from '../../core/model/protocol/entry-link';
 import { toReadFilter } from '../../core/model/protocol/read-access';
 import type { HubContext } from '../server/hub-context';
 import type { Chat } from '../state/chats';
-import type { LogRange } from '../web-data/chat-news';
+import type { ChatNews, LogRange } from '../web-data/chat-news';
 import type { IndexService } from '../web-data/index-service';
 import { type AddressedNews, addressNews } from './recipients';
 
@@ -22,10 +22,13 @@ export interface ChatContext extends Pick<HubContext, 'engine' | 'hiddenEntries'
 
 /** @returns undefined until the index is complete */
 export async function findNews(
-  { engine, index }: ChatContext,
+  { engine, hiddenEntries, index }: ChatContext,
   chat: Pick<Chat, 'origins' | 'types' | 'users'>,
   range: LogRange,
 ): Promise<AddressedNews[] | undefined> {
   const news = await index.listChatNews(range, toReadFilter(chat));
-  return news && addressNews(news, engine.clients.table, chat.users);
+  // The correction of a retracted entry is new to readers. An edit of one that a restore has lost isn't.
+  const isNew = ({ entry, missingId }: ChatNews): boolean =>
+    missingId === undefined || hiddenEntries.isWithheld({ origin: entry.origin, id: missingId });
+  return news && addressNews(news.filter(isNew), engine.clients.table, chat.users);
 }

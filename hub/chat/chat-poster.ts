@@ -16,8 +16,9 @@ import { POST_TIMEOUT_MS } from './webhook';
 const CHECK_MS = 1_000;
 /** Slack takes one message a second. */
 const MIN_GAP_MS = 1_000;
-/** Longer than a post can take, or a slow chat would get it twice. */
-const TAKEOVER_MS = POST_TIMEOUT_MS + 5_000;
+const TAKEOVER_MS = 5_000;
+/** A post that is under way is finished if it can be, so that a restart doesn't repeat it. */
+const CLOSE_GRACE_MS = 5_000;
 /** An election or the first indexing is no failure, unless it lasts this long. */
 const REPORT_AFTER_MS = 60_000;
 
@@ -51,10 +52,11 @@ export class ChatPoster {
     this.timer = setInterval(() => this.check(), CHECK_MS).unref();
   }
 
-  /** Lets a post that is under way finish, so that a restart doesn't repeat it. */
   async close(): Promise<void> {
     clearInterval(this.timer);
+    const graceTimer = setTimeout(() => this.closing.abort(), CLOSE_GRACE_MS);
     for (const { attempt } of this.activities.values()) await attempt;
+    clearTimeout(graceTimer);
     this.closing.abort();
   }
 
@@ -95,7 +97,7 @@ export class ChatPoster {
 
   /** @returns up to where this node should post now, if at all */
   private findDueEnd(
-    { paused, failure, cursor, runner }: StoredChat,
+    { paused, failure, cursor, runner, isPosting }: StoredChat,
     activity: Activity,
     nowMs: number,
   ): Cursor | undefined {
@@ -106,7 +108,8 @@ export class ChatPoster {
     if (end === undefined || nodeId === undefined || runner === nodeId) return end;
 
     activity.dueSinceMs ??= nowMs;
-    return nowMs - activity.dueSinceMs >= TAKEOVER_MS ? end : undefined;
+    const takeoverMs = isPosting === true ? POST_TIMEOUT_MS + TAKEOVER_MS : TAKEOVER_MS;
+    return nowMs - activity.dueSinceMs >= takeoverMs ? end : undefined;
   }
 
   private async attempt(chat: StoredChat, activity: Activity, end: Cursor | undefined): Promise<void> {

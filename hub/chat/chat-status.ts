@@ -15,7 +15,7 @@ export const chatStatusSchema = z.object({
   state: z.enum(['ok', 'failing', 'stopped', 'paused']),
   /** How many lines of the log it hasn't read yet. */
   behind: z.int(),
-  last_post: z.string().optional(),
+  last_post: z.string(),
   error: z.string().optional(),
   failing_since: z.string().optional(),
 });

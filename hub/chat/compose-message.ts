@@ -31,7 +31,10 @@ function limitRecipients(recipients: readonly Recipient[]): Recipient[] {
 }
 
 export function toMessageLine({ action, client, entry, recipients }: AddressedNews, hub: LinkedHub): MessageLine {
-  const event = isRepositoryClient(client) ? action : `${action} by ${formatName(getPersonName(client))}`;
+  let event: string = action;
+  if (action === 'replaced') event += ` with ${entry.successor}`;
+  if (!isRepositoryClient(client)) event += ` by ${formatName(getPersonName(client))}`;
+
   const line = {
     name: entry.name,
     // A code span can't be empty.
@@ -58,12 +61,15 @@ function summarize(omitted: readonly AddressedNews[], { webAddress }: LinkedHub)
   };
 }
 
+/** What is for someone matters most, and then a decision. Among equals, the newest wins. */
+function getRank({ recipients, entry }: AddressedNews): number {
+  if (recipients.length > 0) return 0;
+  return entry.type === 'decision' ? 1 : 2;
+}
+
 /** @param news in the log's order, and not empty */
 export function composeMessage(format: ChatFormat, news: readonly AddressedNews[], hub: LinkedHub): Message {
-  // What is for someone matters most, and then what is newest.
-  const byImportance = news
-    .toReversed()
-    .sort((a, b) => Math.sign(b.recipients.length) - Math.sign(a.recipients.length));
+  const byImportance = news.toReversed().sort((a, b) => getRank(a) - getRank(b));
 
   for (let count = Math.min(news.length, MAX_LINES); count >= 0; count--) {
     const chosen = new Set(byImportance.slice(0, count));

@@ -6,6 +6,7 @@
 import { HubError } from '../../core/base/errors';
 import { HOUR_MS } from '../../core/base/units';
 import type { Cursor } from '../../core/model/protocol/log-line';
+import { isWithin } from '../../core/model/protocol/read-access';
 import { findChat, pauseChat } from '../engine/chat-store';
 import { rememberTitles } from '../engine/posted-titles';
 import { putSharedItem } from '../engine/shared-store';
@@ -16,22 +17,30 @@ import { CHAT_FORMATS, type PostFailure, postToWebhook } from './webhook';
 
 const FIRST_RETRY_MS = 2_000;
 const MAX_RETRY_MS = 30_000;
-const MAX_RETRY_AFTER_MS = HOUR_MS;
+const MAX_WAIT_MS = HOUR_MS;
 
 /** What to store about an attempt. It is applied to the chat as it is by then. */
 export type Outcome = (chat: Chat) => Chat;
 
 function toChatFailure(failure: PostFailure, previous: ChatFailure | undefined): ChatFailure {
   const count = (previous?.count ?? 0) + 1;
-  const fields = { since: previous?.since ?? new Date().toISOString(), problem: failure.problem, count };
+  const unanswered = (previous?.unanswered ?? 0) + (failure.mayHaveArrived === true ? 1 : 0);
+  const fields = { since: previous?.since ?? new Date().toISOString(), problem: failure.problem, count, unanswered };
   if (failure.isPermanent) return fields;
-  const backoffMs = Math.min(FIRST_RETRY_MS * 2 ** (count - 1), MAX_RETRY_MS);
-  return { ...fields, waitMs: Math.max(backoffMs, Math.min(failure.retryAfterMs ?? 0, MAX_RETRY_AFTER_MS)) };
+
+  // Each attempt without an answer may be another copy in the channel, so those soon become rare.
+  const mayRepeat = failure.mayHaveArrived === true && unanswered > 1;
+  const backoffMs = mayRepeat
+    ? Math.min(MAX_RETRY_MS * 2 ** (unanswered - 1), MAX_WAIT_MS)
+    : Math.min(FIRST_RETRY_MS * 2 ** (count - 1), MAX_RETRY_MS);
+  return { ...fields, waitMs: Math.max(backoffMs, Math.min(failure.retryAfterMs ?? 0, MAX_WAIT_MS)) };
 }
 
-/** Whether nobody has moved the chat on, or given it another URL, since an attempt began. */
-const isUnchanged = (chat: Chat | undefined, { url, cursor }: Chat): boolean =>
-  chat?.url === url && chat.cursor.sequence === cursor.sequence && chat.paused !== true;
+/** Whether nobody has moved the chat on, or changed its URL or narrowed its limits, since an attempt began. */
+function isUnchanged(latest: Chat | undefined, chat: Chat): boolean {
+  if (latest === undefined || latest.paused === true) return false;
+  return latest.url === chat.url && latest.cursor.sequence === chat.cursor.sequence && isWithin(chat, latest);
+}
 
 /**
  * @param chat as it was when the post became due
@@ -49,7 +58,7 @@ export async function postNews(
   const toOutcome =
     (changes: Partial<Chat>): Outcome =>
     (latest) =>
-      isUnchanged(latest, chat) ? { ...latest, ...changes, runner: engine.nodeId } : latest;
+      isUnchanged(latest, chat) ? { ...latest, ...changes, runner: engine.nodeId, isPosting: undefined } : latest;
 
   await context.catchUp();
   if (findChat(engine, chat.name)?.revision !== revision) return 'outdated';
@@ -66,7 +75,12 @@ export async function postNews(
 
   // Only one node's write can follow this revision, and it makes the other nodes wait again.
   if (engine.nodeId !== undefined)
-    await putSharedItem(engine, toChatKey(chat.name), { ...storedFields, runner: engine.nodeId }, revision);
+    await putSharedItem(
+      engine,
+      toChatKey(chat.name),
+      { ...storedFields, runner: engine.nodeId, isPosting: true },
+      revision,
+    );
   const forgetTitles = await rememberTitles(engine, chat.name, message.titleKeys);
   const isTakenOver = (): boolean =>
     engine.nodeId !== undefined && findChat(engine, chat.name)?.runner !== engine.nodeId;

@@ -20,13 +20,15 @@ export const CHAT_FORMATS: Readonly<Record<ChatKind, ChatFormat>> = {
   teams: TEAMS,
 };
 
-export const POST_TIMEOUT_MS = 10_000;
+/** Generous, because a chat that answers too late may have posted the message, and gets it again. */
+export const POST_TIMEOUT_MS = 30_000;
 const MAX_URL_LENGTH = 2_000;
+const GATEWAY_TIMEOUT = 504;
 
 export interface PostFailure {
   readonly problem: string;
   readonly isPermanent: boolean;
-  /** Set if the request may have arrived, although no response did. */
+  /** Set if the chat may have got the message without saying so. */
   readonly mayHaveArrived?: boolean;
   readonly retryAfterMs?: number | undefined;
 }
@@ -67,7 +69,7 @@ function findErrorName(body: string, url: string): string | undefined {
 async function findFailure({ kind, url }: ChatSettings, response: Response): Promise<PostFailure | undefined> {
   const { name, isPermanent } = CHAT_FORMATS[kind];
   const { status, headers } = response;
-  const body = await readStart(response);
+  const body = await readStart(response).catch(() => '');
   if (response.ok) {
     const isWebPage = body.trimStart().startsWith('<');
     return isWebPage
@@ -81,6 +83,7 @@ async function findFailure({ kind, url }: ChatSettings, response: Response): Pro
   return {
     problem: `${name} responded with HTTP ${status}${errorName === undefined ? '' : ` (${errorName})`}.`,
     isPermanent: isPermanent(status),
+    mayHaveArrived: status === GATEWAY_TIMEOUT,
     retryAfterMs: parseRetryAfterMs(headers),
   };
 }

@@ -18,10 +18,7 @@ import { parseProjectList, parseTypeList } from './list-flags';
 type AddRun = CommandRun<CommandFlags<'projects' | 'types' | 'kind' | 'urlFile', 'allProjects' | 'yes'>>;
 
 /** Leaves the hub time to say why the test failed. */
-const ADD_TIMEOUT_MS = 3 * POST_TIMEOUT_MS;
-
-export const URL_ARGUMENT_ADVICE =
-  "The webhook's URL is a secret, so it isn't an argument. Enter it when asked, or pass --url-file <file>.";
+const ADD_TIMEOUT_MS = 2 * POST_TIMEOUT_MS;
 
 const NO_LINKS_NOTICE = `The hub has no web address, so posts have a command such as "ctx show 12" instead of a link.
 To get links, start the hub with --tls-cert and --tls-key, or with --behind-proxy and --public-address.
@@ -30,8 +27,7 @@ To get links, start the hub with --tls-cert and --tls-key, or with --behind-prox
 function parseName(text: string): string {
   const name = text.toLowerCase();
   if (isProjectName(name)) return name;
-  const problem = "A chat's name has only letters, digits, dots, dashes and underscores.";
-  throw new HubError('usage', problem, { advice: URL_ARGUMENT_ADVICE });
+  throw new HubError('usage', "A chat's name has only letters, digits, dots, dashes and underscores.");
 }
 
 function parseKind(text: string | undefined): ChatKind | undefined {
@@ -43,8 +39,6 @@ function parseKind(text: string | undefined): ChatKind | undefined {
 async function readUrl({ io, flags }: AddRun): Promise<string> {
   const { urlFile } = flags;
   if (urlFile === '-') return io.readStdin();
-  // An error about the file would print its name.
-  if (urlFile?.includes('://') === true) throw new HubError('usage', '--url-file takes a file that contains the URL.');
   if (urlFile !== undefined) return decodeStrictly(readSmallFileBytes(path.resolve(io.cwd, urlFile)));
 
   const typedUrl = io.stdinIsTty ? await promptSecret('Webhook URL (hidden): ', io.signal) : undefined;
@@ -78,8 +72,9 @@ function formatPreview({ name, kind, origins, types }: ChatSettings, preview: Ch
     `Chat:      ${name} (${CHAT_FORMATS[kind].name})${preview.replaces ? ', replacing the one with this name' : ''}`,
     `Projects:  ${origins?.join(', ') ?? 'all, including future ones'}`,
     `Types:     ${types?.join(', ') ?? 'all'}`,
+    `Links to:  ${preview.web_address ?? 'none'}`,
     '',
-    'From now on, the hub posts new entries, changes of stage, mentions and replies.',
+    'The hub will post new entries, changes of stage, mentions and replies.',
     "Everyone in the channel will see their titles, even without access to the hub. ctx can't erase a post.",
   ];
   if (preview.examples.length > 0)

@@ -7,7 +7,7 @@ import { requestLocalHub } from '../../core/machine/local-hub/control-client';
 import { type ChatStatus, chatStatusSchema } from '../chat/chat-status';
 import { CHAT_FORMATS } from '../chat/webhook';
 import { CHAT_KINDS } from '../state/chats';
-import { addChat, URL_ARGUMENT_ADVICE } from './chat-add';
+import { addChat } from './chat-add';
 import { addHubCommand, type CommandFlags, type CommandRun, type HubCommandContext } from './command-helpers';
 
 function describeState({ name, state, error = '' }: ChatStatus): string[] {
@@ -35,7 +35,7 @@ function formatChat(chat: ChatStatus): string {
     `Projects:   ${chat.projects?.join(', ') ?? 'all'}`,
     `Types:      ${chat.types?.join(', ') ?? 'all'}`,
     `Pings:      ${users.join(', ') || 'no linked users'}`,
-    `Last post:  ${chat.last_post ?? 'none yet'}`,
+    `Last post:  ${chat.last_post}`,
     ...describeState(chat),
   ];
   return `${chat.name} (${CHAT_FORMATS[chat.kind].name})\n${lines.map((line) => `  ${line}\n`).join('')}`;
@@ -111,10 +111,11 @@ Example:
   remove: '\nExample:\n  $ ctx hub chat remove team\n',
 };
 
-/** The usual errors for a surplus argument or an unknown option would print it, and it is probably the URL. */
-function rejectUrlArgument(_: Command, command: Command): void {
-  if (command.args.length === 1 && command.getOptionValue('url') === undefined) return;
-  throw new HubError('usage', 'Give only the name of the chat.', { advice: URL_ARGUMENT_ADVICE });
+/** Runs before the arguments are parsed, because most usage errors would print the URL. */
+function rejectUrlArgument({ args }: Command): void {
+  if (!args.some((argument) => argument.includes('://'))) return;
+  const advice = 'Enter it when "ctx hub chat add" asks, or put it in a file, and pass --url-file <file>.';
+  throw new HubError('usage', "A webhook's URL is a secret, so it can't be an argument.", { advice });
 }
 
 /** `list` is the default, so it gets a mistyped command as its argument. */
@@ -125,7 +126,7 @@ function rejectUnknownCommand(_: Command, command: Command): void {
 
 export function addChatCommands(hub: Command, context: HubCommandContext): void {
   const chat = hub.command('chat').description("Post news and mentions to your team's chat");
-  chat.addHelpText('after', HELP.chat.trimEnd());
+  chat.addHelpText('after', HELP.chat.trimEnd()).hook('preSubcommand', rejectUrlArgument);
 
   const list = addHubCommand(
     chat.createCommand(),
@@ -143,10 +144,7 @@ export function addChatCommands(hub: Command, context: HubCommandContext): void 
     .option('--types <types>', 'Post only these comma-separated entry types')
     .option('--kind <kind>', `${CHAT_KINDS.join(', ')} (default: from the URL)`)
     .option('--url-file <file>', "File with the webhook's URL (- for standard input)")
-    .option('-y, --yes', "Don't ask for confirmation")
-    .addOption(chat.createOption('--url <url>').hideHelp())
-    .allowExcessArguments()
-    .hook('preAction', rejectUrlArgument);
+    .option('-y, --yes', "Don't ask for confirmation");
   addHubCommand(chat, context, 'user <user> [id]', 'Link a user to their ID in a chat', HELP.user, linkUser)
     .option('--chat <name>', 'The chat, if the hub has several')
     .option('--remove', 'Stop pinging the user');

@@ -459,7 +459,7 @@ export class MirrorService {
     await this.context.mirrors.update((all) => all.map(pauseMirror));
     await this.organizations.list.update((all) => all.map((organization) => ({ ...organization, paused: true })));
     await pauseChats(this.context.hub.engine);
-    this.log.warn('mirrors paused, because the database was restored to an older state');
+    this.log.warn('mirrors and chats paused, because the database was restored to an older state');
   }
 
   /** Writes changes to the settings for guides and images to the audit log. */

@@ -27,6 +27,8 @@ const failureSchema = z.object({
   since: z.string(),
   problem: z.string(),
   count: z.int(),
+  /** How many of them may have arrived. */
+  unanswered: z.int(),
   /** How long to wait before the next attempt. Absent after a permanent error, which stops the chat. */
   waitMs: z.number().optional(),
 });
@@ -38,9 +40,11 @@ const chatSchema = chatSettingsSchema.extend({
   cursor: cursorSchema,
   /** The node that posted last. */
   runner: z.string().optional(),
+  /** Set while that node waits for the chat's response. */
+  isPosting: z.boolean().optional(),
   /** Set after a restore, until an operator resumes the chat. */
   paused: z.boolean().optional(),
-  postedAt: z.string().optional(),
+  postedAt: z.string(),
   failure: failureSchema.optional(),
 });
 export type Chat = Readonly<z.infer<typeof chatSchema>>;

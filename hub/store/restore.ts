@@ -85,7 +85,7 @@ function createMirrorRedoItem(project: string, mirror: StoredMirror | undefined)
 }
 
 function createChatRedoItem({ name }: Chat): RedoItem {
-  const message = `The chat ${name} is paused, so that a drill posts nothing. To post again, start the hub and run: ctx hub chat resume ${name}`;
+  const message = `The chat ${name} is paused, so that a drill posts nothing. Start the hub, check the chat's limits with "ctx hub chat", and run: ctx hub chat resume ${name}`;
   return { code: 'chat', subject: name, message };
 }
 

@@ -11,9 +11,10 @@ import type { Sqlite } from '../../core/machine/database/sqlite';
 import { isBacklog, isResent } from '../../core/model/entry/backlog';
 import { ENTRY_TYPES, type EntryName, getPersonName, getTitle } from '../../core/model/entry/entry';
 import { getEntryKind } from '../../core/model/entry/entry-kind';
-import { formatKindAndName } from '../../core/model/entry/entry-name';
+import { formatEntryName, formatKindAndName } from '../../core/model/entry/entry-name';
 import { isRepositoryClient, toPlainTitle } from '../../core/model/entry/untrusted-text';
 import { parseRecordContent } from '../../core/model/fields/record-content';
+import { findRejection } from '../../core/model/fields/status-doubt';
 import { isDraft, type Lifecycle, type Version, type VersionName } from '../../core/model/lifecycle/lifecycle';
 import { canRead, type ReadFilter } from '../../core/model/protocol/read-access';
 
@@ -28,6 +29,8 @@ export interface PostedEntry extends EntryName {
   readonly title: string;
   readonly number: number;
   readonly firstId: string;
+  /** Such as `#14`, if the entry was replaced. */
+  readonly successor?: string | undefined;
 }
 
 export interface ChatNews {
@@ -40,6 +43,8 @@ export interface ChatNews {
   readonly mentions: readonly string[];
   /** The users who are told of a reply even if it doesn't mention them. */
   readonly involved: readonly string[];
+  /** Set if the entry seems new, but is an edit of this version, which the chat can't see. */
+  readonly missingId?: string | undefined;
 }
 
 export interface LogRange {
@@ -54,23 +59,28 @@ interface NoteRow extends VersionName {
   readonly isReply: boolean;
 }
 
-function toPostedEntry({ shown, versions }: Lifecycle): PostedEntry {
+function toPostedEntry({ shown, versions, fields }: Lifecycle): PostedEntry {
   const { origin, type, id, content } = shown;
   const { sequence: number, id: firstId } = versions[0];
   const name = formatKindAndName(getEntryKind(shown), { label: parseRecordContent(content)?.label, number });
-  return { origin, type, id, name, title: toPlainTitle(getTitle(content)), number, firstId };
+  const successor = fields.successor && formatEntryName(fields.successor);
+  return { origin, type, id, name, title: toPlainTitle(getTitle(content)), number, firstId, successor };
 }
 
-function nameEnd({ fields }: Lifecycle): EndChange {
+function nameEnd({ fields, shown }: Lifecycle): EndChange {
   if (fields.successor !== undefined) return 'replaced';
-  return fields.rejection === undefined ? 'retired' : 'rejected';
+  const record = parseRecordContent(shown.content);
+  return record !== undefined && findRejection(record) !== undefined ? 'rejected' : 'retired';
 }
 
-/** @param before undefined if readers didn't have the entry */
+/**
+ * Names the way from one stage to another.
+ * @param before undefined if readers didn't have the entry
+ */
 function findStageChange(before: Lifecycle | undefined, after: Lifecycle): StageChange | undefined {
   const oldStage = before?.fields.stage;
   const { stage } = after.fields;
-  if (stage === oldStage || after.shown.type === 'task') return undefined;
+  if (after.shown.type === 'task') return undefined;
 
   if (stage === 'draft') return oldStage === undefined ? 'drafted' : undefined;
   if (stage === 'proposed') return 'proposed';
@@ -148,19 +158,32 @@ class ChatNewsScan {
     return before?.fields.dormant === true ? undefined : before;
   }
 
+  /** Finds the entry as it was when it got its present stage. Someone else may have edited it since. */
+  private findAtStageChange(after: Lifecycle): Lifecycle {
+    for (const version of after.versions.slice(0, -1)) {
+      if (!this.freshSequences.has(version.sequence)) continue;
+      const entry = this.getSource(version.sequence).lifecycles.find(version);
+      if (entry?.fields.stage === after.fields.stage) return entry;
+    }
+    return after;
+  }
+
   private describeChanges(after: Lifecycle): ChatNews[] {
     const before = this.findBefore(after);
     const entry = toPostedEntry(after);
-    const mentionNews = this.listNewMentions(before, after, entry);
-    const action = findStageChange(before, after);
-    const { news } = after;
+    const missingId = before === undefined ? after.versions[0].supersedes : undefined;
+    const mentionNews = this.listNewMentions(before, after, entry).map((item) => ({ ...item, missingId }));
+    if (before?.fields.stage === after.fields.stage) return mentionNews;
+
+    const changed = this.findAtStageChange(after);
+    const action = findStageChange(before, changed);
+    const { news } = changed;
     if (action === undefined || news === undefined || !this.freshSequences.has(news.sequence)) return mentionNews;
 
-    // A new entry is its author's news, even if a teammate has edited it since.
-    const client = before === undefined ? (after.versions[0].client ?? '') : news.client;
+    const { sequence, client } = news;
     const mentions = mentionNews.filter((item) => item.client === client).flatMap((item) => item.mentions);
     const otherMentions = mentionNews.filter((item) => item.client !== client);
-    return [{ action, sequence: news.sequence, client, entry, mentions, involved: [] }, ...otherMentions];
+    return [{ action, sequence, client, entry, mentions, involved: [], missingId }, ...otherMentions];
   }
 
   /** A mention is new if the entry's earlier text and drafts lack it. One that an edit has removed again is dropped. */

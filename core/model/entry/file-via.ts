@@ -21,8 +21,8 @@ export function formatFileVia({ repository, filesUrl }: FileVia): string {
 }
 
 /**
- * Adds the folder of an entry's file, as a detour such as `.context/../`. Hubs accept no new field in `meta`, and a
- * reader that only resolves the path gets the same page.
+ * Adds the folder of an entry's file, as a detour such as `.context/../`. A reader that only
+ * resolves the path gets the same page.
  */
 export function addLinkFolder(via: string, linkFolder: string | undefined): string {
   if (linkFolder === undefined || !FILE_VIA.test(via)) return via;

@@ -85,7 +85,7 @@ describe('FM-80: chats', () => {
 
       // Both nodes try to take over at the same moment.
       chat.failure = undefined;
-      await Promise.all([first, second].map(({ clock }) => skipWait(clock).then(() => clock.jump(15_000))));
+      await Promise.all([first, second].map(({ clock }) => skipWait(clock).then(() => clock.jump(6_000))));
       assert.equal(countEntries((await chat.next()).text), 150);
       await untilChatsAreIdle(first.hub);
       await untilChatsAreIdle(second.hub);

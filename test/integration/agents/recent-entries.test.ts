@@ -34,7 +34,7 @@ describe('recent_team_knowledge on a busy hub', () => {
       const text = await agent.call('recent_team_knowledge', {});
       const [, listed, omitted] = /(\d+) entries, newest first\. (\d+) more did not fit/.exec(text) ?? [];
       assert.equal(Number(listed) + Number(omitted), 200);
-      assert.match(text, /Entry 299 [^]*Entry 298 [^]*Older entries from other projects were not checked/);
+      assert.match(text, /Entry 299 [^]*Entry 298 [^]*Older entries on the hub were not checked/);
 
       const learnings = await agent.call('recent_team_knowledge', { type: 'learning' });
       assert.match(learnings, /^1 entry[^]*Entry 0 /);

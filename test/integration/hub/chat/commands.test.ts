@@ -138,7 +138,9 @@ describe('ctx hub chat', () => {
     assert.match((await run('chat', 'add', chat.url, '--all-projects')).text, /--url-file/);
     assert.match((await run('chat', 'add', 'team', chat.url, '--all-projects')).text, /--url-file/);
     assert.match((await run('chat', 'add', 'team', `--url=${chat.url}`, '--all-projects')).text, /--url-file/);
-    assert.match((await run('chat', 'ad', chat.url)).text, /list, add, user/);
+    for (const command of ['resume', 'user', 'ad', '--json'])
+      assert.match((await run('chat', command, 'team', 'x', chat.url)).text, /--url-file/);
+    assert.match((await run('chat', 'remvoe', 'team')).text, /list, add, user/);
     assert.equal(chat.requestCount, 0);
     assert.match((await add('--projects', 'shpo', '--yes')).text, /no project "shpo"/);
   });
@@ -212,7 +214,23 @@ describe('ctx hub chat', () => {
     await clock.advance(0);
     await publishEach(hub, token, [fresh('meanwhile')]);
     chat.failure = undefined;
-    await clock.jump(11_000);
+    await clock.jump(31_000);
     assert.match((await chat.next()).text, /Hangs/);
+  });
+
+  it('waits ever longer if the chat may be getting the posts without saying so', async () => {
+    chat = await ChatStandIn.start();
+    await addChat(hub, chat, 'team');
+    chat.failure = { status: 504 };
+    await share('Maybe arrived');
+    await until('the post is repeated', () => chat.requestCount === 3);
+    await until('the hub has the response', async () =>
+      /"count": 2/.test(fs.readFileSync(path.join(hub.dataDir, 'clients.json'), 'utf8')),
+    );
+    await clock.advance(50_000);
+    assert.equal((await listChats(hub))[0]?.state, 'failing');
+    assert.equal(chat.requestCount, 3);
+    await clock.resume();
+    assert.match((await run('redact', `shop/e${entryCount}`)).text, /already posted/);
   });
 });

@@ -3,12 +3,13 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { addChat, skipWait, untilChatsAreIdle } from '../../../support/chat-hub';
+import type { PublishedEntry } from '../../../../core/model/entry/entry';
+import { addChat, fresh, skipWait, untilChatsAreIdle } from '../../../support/chat-hub';
 import { ChatStandIn, type ShownMessage } from '../../../support/chat-stand-in';
 import { RemoteClock } from '../../../support/clocks';
-import { hubCommand } from '../../../support/hub-log';
-import { type HubProcess, startHub } from '../../../support/hub-process';
-import { MirroredRepository } from '../../../support/mirrored-repository';
+import { hubCommand, publishEach } from '../../../support/hub-log';
+import { type HubProcess, registerClient, startHub } from '../../../support/hub-process';
+import { MirroredRepository, replaceText } from '../../../support/mirrored-repository';
 import { invited, operate } from '../../../support/people';
 import { removeTempDirs } from '../../../support/processes';
 import { succeeded } from '../../../support/projects';
@@ -45,7 +46,8 @@ describe('the news in a chat', () => {
     const shorten = (line: string): string =>
       line
         .replace(/^• /, '')
-        .replace(/ #\d+/, '')
+        .replace(/ #\d+:/, ':')
+        .replace(/#\d+/, '#')
         .replace(/ · ctx show \d+$/, '');
     return { ...message, lines: lines.map(shorten) };
   }
@@ -85,11 +87,29 @@ describe('the news in a chat', () => {
     assert.deepEqual((await readNews()).lines, ['Decision: Use gRPC · shop · proposed by ada']);
     await ada.print('accept', 'grpc');
     assert.deepEqual((await readNews()).lines.toSorted(), [
-      'Decision: Use REST · shop · replaced by ada',
+      'Decision: Use REST · shop · replaced with # by ada',
       'Decision: Use gRPC · shop · accepted by ada',
     ]);
     await ada.print('review', 'retire', 'grpc', 'The walrus left.');
     assert.deepEqual((await readNews()).lines, ['Decision: Use gRPC · shop · retired by ada']);
+  });
+
+  it('credits a change of stage to who made it, and not to a later editor', async () => {
+    const publish = async (client: string, entry: PublishedEntry): Promise<void> =>
+      publishEach(hub, (await registerClient(hub, 'infra', client)).token, [entry]);
+    await publish('eve@laptop', fresh('v1', 'Use IPv6\n\n**Status**: Proposed'));
+    await readNews();
+    await publish('eve@laptop', fresh('v2', 'Use IPv6\n\n**Status**: Accepted', { supersedes: 'v1' }));
+    await publish('finn@laptop', fresh('v3', 'Use IPv6\n\n**Status**: Accepted\n\nA typo.', { supersedes: 'v2' }));
+    assert.deepEqual((await readNews()).lines, ['Decision: Use IPv6 · infra · accepted by eve']);
+  });
+
+  it("has no edit of an entry that a restore has lost, but a retracted entry's correction", async () => {
+    const { token } = await registerClient(hub, 'infra', 'eve@laptop');
+    await publishEach(hub, token, [fresh('edit', 'Old news\n\n@bob', { supersedes: 'lost' }), fresh('leak', 'Leak')]);
+    await operate(hub, 'redact', 'infra/leak');
+    await publishEach(hub, token, [fresh('fixed', 'Corrected', { supersedes: 'leak' })]);
+    assert.deepEqual((await readNews()).lines, ['Decision: Corrected · infra · shared by eve']);
   });
 
   it('has a draft and its merge, and pings for its mention once', async () => {
@@ -163,6 +183,31 @@ describe('the news in a chat', () => {
     assert.match((await limited.next()).text, /^Decision #\d+: Within limits · web · shared by bob · ctx show \d+$/);
     await operate(hub, 'chat', 'remove', 'limited');
     limited.close();
+  });
+
+  it('has a new ADR although a mirror converts it right away, and calls a rejection that', async () => {
+    const repository = await MirroredRepository.create('jobs');
+    const clone = await repository.connect(ada);
+    await clone.print(
+      'add',
+      'decision',
+      'Use a queue',
+      '-m',
+      'Jobs overlap.',
+      '--adr',
+      '--adr-folder',
+      'docs/adr',
+      '--status',
+      'Proposed',
+      '--share',
+    );
+    repository.push(clone);
+    succeeded(await repository.add(hub));
+    assert.deepEqual((await readNews()).lines, ['ADR-1: Use a queue · jobs · proposed by ada']);
+
+    replaceText(clone, 'docs/adr/0001-use-a-queue.md', 'Proposed', 'Rejected');
+    await repository.merge(hub, clone);
+    assert.deepEqual((await readNews()).lines, ['ADR-1: Use a queue · jobs · rejected']);
   });
 
   it("has no import and nothing from a new mirror's 500 ADRs, but what is merged afterward", async () => {
