@@ -22,7 +22,7 @@ type StageChange = 'shared' | 'drafted' | 'proposed' | 'accepted' | 'merged' | '
 type EndChange = 'replaced' | 'rejected' | 'retired';
 
 /** An entry as a post shows it. The ID is that of the version whose title this is. */
-export interface PostedEntry extends EntryName {
+interface PostedEntry extends EntryName {
   /** Such as `Decision #12` or `ADR-41`. */
   readonly name: string;
   /** One line of untrusted text. */

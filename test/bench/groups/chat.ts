@@ -69,7 +69,7 @@ async function measure(bench: Bench, size: number): Promise<Row[]> {
       session.close();
       await chat.next();
       addRow(`${name}, until posted`, (performance.now() - startMs) / 1_000, 's', atMost(60));
-      addRow(`${name}, CPU time`, (cpuSeconds(hub.child.pid) ?? NaN) - (startCpu ?? NaN), 's');
+      addRow(`${name}, CPU time`, cpuSeconds(hub.child.pid) - startCpu, 's');
     };
 
     const cpuBeforeAdding = cpuSeconds(hub.child.pid);

@@ -224,8 +224,8 @@ describe('ctx hub chat', () => {
     chat.failure = { status: 504 };
     await share('Maybe arrived');
     await until('the post is repeated', () => chat.requestCount === 3);
-    await until('the hub has the response', async () =>
-      /"count": 2/.test(fs.readFileSync(path.join(hub.dataDir, 'clients.json'), 'utf8')),
+    await until('the hub has the response', () =>
+      fs.readFileSync(path.join(hub.dataDir, 'clients.json'), 'utf8').includes('"count": 2'),
     );
     await clock.advance(50_000);
     assert.equal((await listChats(hub))[0]?.state, 'failing');
