@@ -15,18 +15,18 @@ const OTHER_ENTRIES = 1_000;
 const WARM_UP_ROUNDS = 3;
 /** Each command, and its goal as a multiple of an empty process. */
 const COMMANDS = [
-  [['search', 'how do we manage certificates'], 8],
+  [['search', 'how do we manage certificates'], 6],
   [['feed'], 8],
-  [['status'], 11],
+  [['status'], 6],
   [['review'], 45],
 ] as const;
 
 /** A project's decisions, and the goal for a share there as a multiple of an empty process. */
 const SHARE_GOALS = [
   [0, 'one file', 11],
-  [300, 'one file', 15],
-  [3_000, 'one file', 30],
-  [3_000, 'one file per entry', 30],
+  [300, 'one file', 12],
+  [3_000, 'one file', 12],
+  [3_000, 'one file per entry', 12],
 ] as const;
 const SHARE = ['add', 'decision', 'Renew certificates early', '-m', 'One expired on a weekend.', '--share'];
 
