@@ -55,9 +55,10 @@ export function createUnknownIdError(id: string): HubError {
 async function rejectRecordNumber(catalog: Catalog, reference: string): Promise<void> {
   if (!/^\d+$/.test(reference)) return;
   const { entries } = await catalog.list({ source: 'record' });
-  const label = entries.find((entry) => entry.label?.endsWith(`-${Number(reference)}`))?.label;
-  if (label !== undefined)
-    throw new HubError('bad_data', `No entry has the ID "${reference}". For the ADR, use "${label}".`);
+  const record = entries.find((entry) => entry.label?.endsWith(`-${Number(reference)}`));
+  if (record === undefined) return;
+  const name = await catalog.getShortId(record);
+  throw new HubError('bad_data', `No entry has the ID "${reference}". For the ADR, use "${name}".`);
 }
 
 /** Throws a more helpful error for the number of a reply, a flag or an answer, which looks like an entry's. */

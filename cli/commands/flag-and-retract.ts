@@ -23,6 +23,7 @@ import { getFirstNumber } from '../../core/model/entry/shared-versions';
 import { toSafeName } from '../../core/model/entry/untrusted-text';
 import { getNewestSequence } from '../../core/reading/view/entry-view';
 import { IDENTIFIER_HELP } from '../common/entry-options';
+import { allowLeadingDash } from '../common/leading-dash';
 import { addCommand, printResult, type JsonFlag, pluralize, sanitizeLine } from '../common/output';
 import { explainUnsentNote, lookUpQuietly } from '../common/unsent-note';
 import type { CommandContext } from './command-context';
@@ -183,7 +184,8 @@ async function runFlag(
 
   // Only an up-to-date copy of the hub's entry shows that there was no flag.
   const hadNoFlag = entry.flag === undefined && getNewestSequence(entry) !== undefined && !lookup.hasWarnings;
-  const clearedLabel = hadNoFlag ? 'There was no flag to clear:' : 'Cleared the flag:';
+  const noteRemark = reason.trim() === '' ? '' : ', but your note was shared';
+  const clearedLabel = hadNoFlag ? `There was no flag to clear${noteRemark}:` : 'Cleared the flag:';
   const name = entry.label === undefined ? '' : ` (${await lookup.result.catalog.getShortId(entry)})`;
   const text = `${kind === 'none' ? clearedLabel : `Marked as ${kind}:`} ${sanitizeLine(entry.title)}${name}\n`;
   printResult(flags, io, 'flagged', { id, type, origin, flag: kind }, text);
@@ -231,7 +233,7 @@ export function addTo(program: Command, { io }: CommandContext): void {
     .argument('<id>', IDENTIFIER_HELP)
     .option('--json', 'Print the result as JSON')
     .action((id: string, flags: JsonFlag) => runRetract(id, flags, io));
-  addCommand(program, 'flag', 'Report an entry as outdated or wrong', FLAG_HELP)
+  allowLeadingDash(addCommand(program, 'flag', 'Report an entry as outdated or wrong', FLAG_HELP))
     .argument('<id>', IDENTIFIER_HELP)
     .argument('<flag>', 'outdated, wrong, or none to clear the flag')
     .argument('[reason]', 'A note of up to 1,000 characters')

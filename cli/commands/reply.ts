@@ -7,6 +7,7 @@ import { shellCommand } from '../../core/base/shell-quote';
 import { createPrompter } from '../../core/machine/terminal/prompts';
 import { editText, writeDraftFile } from '../common/draft-file';
 import { IDENTIFIER_HELP } from '../common/entry-options';
+import { allowLeadingDash } from '../common/leading-dash';
 import { openCommandCheckout } from '../common/open-checkout';
 import { addCommand, type JsonFlag, printResult, sanitizeLine, sanitizeTitle } from '../common/output';
 import { explainUnsentNote, lookUpQuietly } from '../common/unsent-note';
@@ -84,7 +85,8 @@ break. Without a text, ctx reads a pipe or opens your editor.
 Everyone who can read the entry sees the reply in "ctx show". It is in the feed
 of the entry's author, of everyone who has replied to the entry or flagged it,
 and of anyone whom it mentions with @ and their name. It changes nothing about
-the entry, and searches and agents' context leave it out.
+the entry. Searches match it, and agents that read the entry get its newest
+replies.
 
 To erase a reply, run "ctx retract" with the note number that "ctx show" prints.
 
@@ -92,19 +94,6 @@ Examples:
   $ ctx reply 12 "Yes, since Monday"
   $ ctx reply shop/ADR-41 "@ada, does this cover refunds?"
   $ ctx reply 12 --file answer.md`;
-
-const OPTION = /^--?[a-z][\w-]*(?:=|$)/i;
-
-/** Lets a text such as "-1, too early" start with a dash. A word that may be a mistyped option is still an error. */
-function allowLeadingDash(command: Command): Command {
-  const parseOptions = command.parseOptions.bind(command);
-  command.parseOptions = (args) => {
-    const { operands, unknown } = parseOptions(args);
-    if (unknown.some((word) => OPTION.test(word))) return { operands, unknown };
-    return { operands: [...operands, ...unknown], unknown: [] };
-  };
-  return command;
-}
 
 export function addTo(program: Command, { io }: CommandContext): void {
   allowLeadingDash(addCommand(program, 'reply', 'Reply to an entry', HELP))

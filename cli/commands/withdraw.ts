@@ -22,13 +22,14 @@ async function withdrawDraft(reference: string, flags: WithdrawFlags, { io }: Co
   await checkout.receive(REQUEST_TIMEOUT_MS);
   const id = await requireOwnId(checkout, reference, 'withdraw', io);
   const plan = await checkout.plan({ kind: 'withdraw draft', id, branch: flags.branch });
-  await checkout.withdrawDraft(plan);
-
   const { draft } = plan;
-  const retirements = plan.steps.slice(1).map((step) => ({ id: step.id, title: step.title }));
   const version = plan.steps[0]?.version;
   const label = version && describeRecord(version)?.label;
-  const name = formatEntryName({ label, number: draft.number });
+  const isUsable = label !== undefined && (await checkout.catalog.isUsableLabel(label, draft.number));
+  await checkout.withdrawDraft(plan);
+
+  const retirements = plan.steps.slice(1).map((step) => ({ id: step.id, title: step.title }));
+  const name = formatEntryName({ label: isUsable ? label : undefined, number: draft.number });
   const lines = [
     `Withdrew ${sanitizeLine(formatDraftName(draft))}: ${name} ${sanitizeTitle(draft.title)}`,
     ...retirements.map(({ title }) => `Also withdrew the draft retirement of: ${sanitizeTitle(title)}`),

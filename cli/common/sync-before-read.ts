@@ -1,6 +1,6 @@
 /**
  * Syncs with the hub before a command reads entries. After a timeout, commands skip the sync for a while so that they
- * stay fast.
+ * stay fast, unless the user has chosen how long to wait.
  */
 
 import fs from 'node:fs';
@@ -23,7 +23,7 @@ import { describeMissingConnection, resolveReaderProject } from '../../core/clie
 import { type Connection, readConnection } from '../../core/client/state/connection-file';
 import { CONNECTION_FILE, findHubFolder, ensureHubFolder, listOtherFolders } from '../../core/client/state/hub-folder';
 import { type Env, isProcessAlive, PRIVATE_FILE_MODE } from '../../core/machine/files/platform';
-import { describeInvalidWait, getWaitMs, WAIT_ADVICE } from '../../core/machine/wait-setting';
+import { describeInvalidWait, getWaitMs, readWaitSetting, WAIT_ADVICE } from '../../core/machine/wait-setting';
 import { escapeLine } from '../../core/model/entry/untrusted-text';
 import { LEADERLESS_WARNING } from '../../core/model/sync/sync-state';
 import { toCheckoutOptions } from './checkout-options';
@@ -34,6 +34,7 @@ import { createNoticePrinter } from './output';
 const TIMEOUT_MS = 1_000;
 /** How long to skip syncing after a timeout. */
 const BACKOFF_MS = 30_000;
+const SKIPPED_NOTICE = `Didn't ask the hub, because it has just timed out. ${WAIT_ADVICE}`;
 
 type Io = Pick<ProgramIo, 'env' | 'stderr' | 'askGit'>;
 
@@ -139,7 +140,9 @@ export async function syncOrWarn(localPaths: ProjectPaths, io: Io, options: Sync
   if (await isSyncedByAnotherProcess(paths, io.env, connection)) return promote();
 
   const backoffFile = getBackoffPath(io.env, connection);
-  let failure = isBackingOff(io.env, connection) ? fs.readFileSync(backoffFile, 'utf8') : undefined;
+  // With the wait setting, a timeout holds only for the rest of its command.
+  if (readWaitSetting(io.env) !== undefined) await fsp.rm(backoffFile, { force: true }).catch(() => undefined);
+  let failure = isBackingOff(io.env, connection) ? SKIPPED_NOTICE : undefined;
   if (failure === undefined) {
     // Ignore errors here, because the sync below reports them.
     const lastSync = await loadLastSync(
@@ -163,7 +166,7 @@ export async function syncOrWarn(localPaths: ProjectPaths, io: Io, options: Sync
     // Back off only after a timeout, because a sync that fails immediately doesn't slow commands down.
     if (durationMs >= timeoutMs) {
       failure = `${failure} ${WAIT_ADVICE}`;
-      await fsp.writeFile(backoffFile, failure, { mode: PRIVATE_FILE_MODE }).catch(() => undefined);
+      await fsp.writeFile(backoffFile, '', { mode: PRIVATE_FILE_MODE }).catch(() => undefined);
     }
   }
 

@@ -2,6 +2,7 @@
 
 import { groupBy } from '../../../core/base/group-by';
 import { shellCommand } from '../../../core/base/shell-quote';
+import type { Catalog } from '../../../core/client/catalog/catalog';
 import type { OwnDraft } from '../../../core/client/operations/checkout';
 import { describeOversharedEntry } from '../../../core/client/share-states/overshared-text';
 import {
@@ -263,19 +264,32 @@ export function formatChangeLines(
   ];
 }
 
+type ListedDraft = OwnDraft & Pick<ListedEntry, 'hasAmbiguousLabel'>;
+
+/** Marks the drafts whose ADR label doesn't open them. Another branch may have taken the same number. */
+export async function checkDraftLabels(drafts: readonly OwnDraft[], catalog: Catalog): Promise<ListedDraft[]> {
+  const listedDrafts: ListedDraft[] = [];
+  for (const draft of drafts) {
+    const label = parseRecordContent(draft.content)?.label;
+    const hasAmbiguousLabel = label !== undefined && !(await catalog.isUsableLabel(label, draft.number));
+    listedDrafts.push({ ...draft, hasAmbiguousLabel });
+  }
+  return listedDrafts;
+}
+
 function getDraftGroup(draft: OwnDraft) {
   if (looksAbandoned(draft)) return 'stale';
   if (draft.isReworded) return 'reworded';
   return draft.withdrawn === undefined ? 'open' : 'withdrawn';
 }
 
-function toDraftRow(draft: OwnDraft, wording: Wording): ListedEntry {
+function toDraftRow(draft: ListedDraft, wording: Wording): ListedEntry {
   const state = formatDraftState(draft);
   const branchSuffix = sanitizeLine(formatBranchSuffix(draft.branch, ', on'));
   return { ...draft, suffix: formatEntryState(draft, wording) + branchSuffix + (state === '' ? '' : ` (${state})`) };
 }
 
-export function formatDrafts(drafts: readonly OwnDraft[], wording: Wording): string[] {
+export function formatDrafts(drafts: readonly ListedDraft[], wording: Wording): string[] {
   const groups = groupBy(drafts, getDraftGroup);
   const listRows = (group: ReturnType<typeof getDraftGroup>): ListedEntry[] | undefined =>
     groups.get(group)?.map((draft) => toDraftRow(draft, wording));

@@ -53,6 +53,7 @@ import type { CommandContext } from '../command-context';
 import { SUMMARIES } from '../summaries';
 import {
   changesToJson,
+  checkDraftLabels,
   formatChangeLines,
   formatDrafts,
   formatHeading,
@@ -151,7 +152,8 @@ async function collectStatus(
   const { held = {} } = syncProgress ?? {};
   const pendingEntries = await outbox.listPending();
   const rejections = await outbox.listRejected();
-  const drafts = await (await openCommandCheckout(paths, io)).listOwnDrafts();
+  const checkout = await openCommandCheckout(paths, io);
+  const drafts = await checkDraftLabels(await checkout.listOwnDrafts(), checkout.catalog);
   // Scripts may look for a version's ID, so only a terminal gets its entry's name.
   const needsNames = io.stdoutIsTty && isText && pendingEntries.length + rejections.length > 0;
   return {

@@ -75,12 +75,12 @@ async function changeSubscription(
     typeArg.toLowerCase() === 'all' ? ENTRY_TYPES : parseType(typeArg, ', or all'),
   );
   const previousTypes = connection.types ?? ENTRY_TYPES;
-  // A project receives all types by default. Its first subscription replaces that default, and later subscriptions add
-  // more types.
-  const remainingTypes = isSubscribing
-    ? (connection.types ?? [])
+  // If a project receives all types, subscribing narrows that to the named ones. Otherwise, it adds them.
+  const receivesAll = ENTRY_TYPES.every((type) => previousTypes.includes(type));
+  const keptTypes = receivesAll ? [] : previousTypes;
+  const selectedTypes = isSubscribing
+    ? [...keptTypes, ...namedTypes]
     : previousTypes.filter((type) => !namedTypes.includes(type));
-  const selectedTypes = isSubscribing ? [...remainingTypes, ...namedTypes] : remainingTypes;
   const types = typeArgs.length === 0 ? connection.types : ENTRY_TYPES.filter((type) => selectedTypes.includes(type));
 
   const newConnection = { ...connection, types, ...filters };

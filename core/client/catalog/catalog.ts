@@ -224,6 +224,13 @@ export class Catalog {
     return shortId;
   }
 
+  /** Whether a label such as `ADR-41` opens this project's entry with that number, when it is typed. */
+  isUsableLabel(label: string, number: number): Promise<boolean> {
+    const check = this.getRecordNames().opens({ project: this.project, label, numberOrId: number });
+    // An unreadable file must not fail a command that only wants a name, because the number works too.
+    return check.catch(onHubError(() => false));
+  }
+
   /** Prepares an entry for people, so that each name of its replacement, or of what it replaces, opens that entry. */
   withUsableLabels<E extends EntryView>(entry: E): Promise<E> {
     return withUsableLabels(entry, this.project, this.getRecordNames());

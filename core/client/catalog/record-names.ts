@@ -2,9 +2,10 @@
 
 import { onHubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
-import { selectRecordLabels } from '../../machine/cache-db/record-queries';
+import { selectRecordChains } from '../../machine/cache-db/record-queries';
 import { lookUpEntries } from '../../machine/lookup/find-entry';
-import { getEntryNumber } from '../../reading/view/entry-view';
+import { isDraft } from '../../model/lifecycle/lifecycle';
+import { describeRecord, getEntryNumber } from '../../reading/view/entry-view';
 import type { CatalogSource } from './catalog-source';
 import { toEntrySource } from './lookup-source';
 
@@ -15,16 +16,24 @@ interface NamedRecord {
   readonly numberOrId: number | string;
 }
 
+interface LabeledRecord {
+  readonly label: string;
+  /** The numbers and IDs that are known to be this record's. */
+  readonly keys: readonly (number | string | undefined)[];
+}
+
+type PlainLabels = ReadonlyMap<string, LabeledRecord['keys']>;
+
 export class RecordNames {
   /** Each lookup reads all of a project's records, so a list looks up only the labels that may mean something else. */
-  private readonly plainLabelsByProject = new Map<string, Promise<ReadonlySet<string>>>();
+  private readonly plainLabelsByProject = new Map<string, Promise<PlainLabels>>();
 
   constructor(private readonly source: CatalogSource) {}
 
   async opens({ project, label, numberOrId }: NamedRecord): Promise<boolean> {
     const plainLabels = this.plainLabelsByProject.get(project) ?? this.listPlainLabels(project);
     this.plainLabelsByProject.set(project, plainLabels);
-    if ((await plainLabels).has(label)) return true;
+    if ((await plainLabels).get(label)?.includes(numberOrId) === true) return true;
 
     const lookup = lookUpEntries(toEntrySource(this.source), [this.toName(project, label)], {});
     const [found] = await lookup.catch(onHubError(() => []));
@@ -35,26 +44,42 @@ export class RecordNames {
     return project === this.source.options.project ? label : `${project}/${label}`;
   }
 
-  /** Lists the labels that only one of a project's records has, and that aren't an entry's ID or a rule's name too. */
-  private async listPlainLabels(project: string): Promise<ReadonlySet<string>> {
-    const groups = groupBy(await this.listLabels(project), (label) => label);
-    const labels = [...groups].filter(([, group]) => group.length === 1).map(([label]) => label);
+  /**
+   * Lists the labels that only one of a project's records has, and that aren't an entry's ID or a rule's name too.
+   * @returns that record's keys, by its label
+   */
+  private async listPlainLabels(project: string): Promise<PlainLabels> {
+    const groups = groupBy(await this.listLabeledRecords(project), ({ label }) => label);
+    const records = [...groups.values()].filter((group) => group.length === 1).flat();
 
     const withoutRecords = { ...toEntrySource(this.source), loadRecords: () => Promise.resolve([]) };
-    const names = labels.map((label) => this.toName(project, label));
+    const names = records.map(({ label }) => this.toName(project, label));
     const others = await lookUpEntries(withoutRecords, names, { requiresFullId: true }).catch(
       onHubError(() => undefined),
     );
-    return new Set(others && labels.filter((_, index) => others[index] === undefined));
+    const plainRecords = others === undefined ? [] : records.filter((_, index) => others[index] === undefined);
+    return new Map(plainRecords.map(({ label, keys }) => [label, keys]));
   }
 
-  private listLabels(project: string): Promise<string[]> {
-    return this.source.read({ project }, ({ sql, view, localEntries }) => {
+  private listLabeledRecords(project: string): Promise<LabeledRecord[]> {
+    return this.source.read({ project }, ({ sql, view, files, localEntries }) => {
+      const records: LabeledRecord[] = [];
+      for (const entry of project === this.source.options.project ? localEntries : []) {
+        const { id, label } = entry;
+        if (label === undefined) continue;
+        const versions = [...(files.versions?.get(id) ?? []), ...(files.twins?.get(entry)?.versions ?? [])];
+        records.push({ label, keys: [id, ...versions.map(({ sequence }) => sequence)] });
+      }
+
       const isReceived = sql !== undefined && view.types.includes('decision');
-      const labelsBySequence = isReceived ? selectRecordLabels(sql, project) : new Map<number, string>();
-      for (const sequence of view.localSequences) labelsBySequence.delete(sequence);
-      const ownLabels = project === this.source.options.project ? localEntries.map(({ label }) => label) : [];
-      return [...ownLabels, ...labelsBySequence.values()].filter((label) => label !== undefined);
+      const localSequences = new Set(view.localSequences);
+      for (const { newest, versions } of isReceived ? selectRecordChains(sql, project) : []) {
+        const label = describeRecord(newest.entry)?.label;
+        if (label === undefined || localSequences.has(newest.entry.sequence)) continue;
+        // A draft may have expired or been withdrawn, so only a lookup can tell whether its label opens it.
+        records.push({ label, keys: isDraft(newest.entry) ? [] : versions.map(({ sequence }) => sequence) });
+      }
+      return records;
     });
   }
 }

@@ -22,9 +22,11 @@ function findUniquePrefix(id: string, ids: readonly string[]): string {
   return id;
 }
 
-/** Names the records in a list. If several have the same label, they get their number on the hub or their path. */
+const isRecord = (entry: EntryView): boolean => entry.label !== undefined || isDocument(entry);
+
+/** Names the records in a piped list. If several have the same label, they get their number on the hub or their path. */
 function nameRecords(project: string, entries: readonly EntryView[]): ReadonlyMap<EntryView, string> {
-  const records = entries.filter((entry) => entry.label !== undefined || isDocument(entry));
+  const records = entries.filter(isRecord);
   const groups = [...groupBy(records, (entry) => getShortName(entry, project))];
   return new Map(
     groups.flatMap(([name, group]) =>
@@ -35,15 +37,17 @@ function nameRecords(project: string, entries: readonly EntryView[]): ReadonlyMa
   );
 }
 
-/** Like {@link nameRecords}, but also avoids a label that a record outside the list has, such as one of another series. */
+/**
+ * Names a record by its label if that opens it, and otherwise by its number or path. The rest of the list doesn't
+ * matter, so that an entry has the same name in every list.
+ */
 async function nameRecordsSafely(project: string, entries: readonly EntryView[], checker: RecordNames) {
-  const names = new Map(nameRecords(project, entries));
-  for (const [entry, name] of names) {
+  const names = new Map<EntryView, string>();
+  for (const entry of entries.filter(isRecord)) {
     const { label, origin = project } = entry;
-    const fallback = getShortName({ ...entry, label: undefined }, project);
-    if (label === undefined || name === fallback) continue;
-    const isUsable = await checker.opens({ project: origin, label, numberOrId: getEntryNumber(entry) ?? entry.id });
-    if (!isUsable) names.set(entry, fallback);
+    const numberOrId = getEntryNumber(entry) ?? entry.id;
+    const isUsable = label !== undefined && (await checker.opens({ project: origin, label, numberOrId }));
+    names.set(entry, getShortName(isUsable ? entry : { ...entry, label: undefined }, project));
   }
   return names;
 }

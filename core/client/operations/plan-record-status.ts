@@ -172,6 +172,16 @@ function mayStayUnmarked(root: string, { record, kind, reason }: StatusChange): 
 const isClaimed = (records: readonly DecisionRecord[], { record, successor }: StatusChange): boolean =>
   findSameRecord(records, record)?.replacedBy.some((location) => location.path === successor?.path) === true;
 
+/** Returns a target's label, or else its path, if no other record has that. Commands refuse an ambiguous name. */
+function findUniqueName(records: readonly DecisionRecord[], target: Target | undefined): string | undefined {
+  for (const field of ['label', 'path'] as const) {
+    const name = target?.[field];
+    const namesakes = records.filter((record) => record[field] === name);
+    if (name !== undefined && namesakes.length === 1) return name;
+  }
+  return undefined;
+}
+
 /**
  * Plans the status edits, and checks them by parsing the records as they would be afterward.
  * @param addition the new record, if the same plan writes one
@@ -214,7 +224,7 @@ export async function planStatusChanges(
       item.versions.length > 0 &&
       !(await loaded.findItem(awaitedId))?.versions.length;
     const step = isWaiting
-      ? deferRetirement(item, successor?.label ?? awaitedId)
+      ? deferRetirement(item, findUniqueName(preview, successor) ?? awaitedId)
       : await planStatusShare(loaded, item, after);
 
     const edit = edits.get(change);

@@ -259,6 +259,13 @@ function describeEarlierRejections(
   });
 }
 
+/** Whether a label opens an entry. A record in the checkout wins over any that only the hub has. */
+async function isUsableLabel(loaded: LoadedProject, id: string, label: string, number: number): Promise<boolean> {
+  const records = await loaded.readRecords();
+  if (records.find(id) !== undefined) return !records.isAmbiguous(label);
+  return loaded.getCatalog().isUsableLabel(label, number);
+}
+
 /** Adds the outcome to a step, with what a message needs to name its entry. */
 async function addOutcome(
   loaded: LoadedProject,
@@ -278,6 +285,6 @@ async function addOutcome(
   const label = step.version && describeRecord(step.version)?.label;
   if (label === undefined) return { ...step, outcome: { ...outcome, number } };
   const avoidsLabel =
-    loaded.options.wording?.suggestsNumbers === true && (await loaded.readRecords()).isAmbiguous(label);
+    loaded.options.wording?.suggestsNumbers === true && !(await isUsableLabel(loaded, step.id, label, number));
   return { ...step, outcome: avoidsLabel ? { ...outcome, number } : { ...outcome, number, label } };
 }

@@ -178,7 +178,7 @@ async function addRecords(query: StateQuery, items: readonly ItemFacts[]): Promi
   const hasMirror = missingVersions.length > 0 && (await isMirrored(folder.project, folder.env));
   const sharedRecords = missingVersions
     .filter((version) => !hasMirror || texts.getDraft(version) !== undefined)
-    .filter((version) => isRecord(texts.getContent(version)));
+    .filter((version) => mayBeRecord(texts.getContent(version)));
   const isChangedRecord = (item: ItemFacts): boolean => isRecord(item.content) && !isUnchanged(item);
   if (sharedRecords.length === 0 && !items.some(isChangedRecord)) return items;
 
@@ -199,6 +199,9 @@ async function addRecords(query: StateQuery, items: readonly ItemFacts[]): Promi
 }
 
 const isRecord = (content = ''): boolean => parseRecordContent(content) !== undefined;
+
+/** @param content undefined for a teammate's version that the subscription leaves out */
+const mayBeRecord = (content: string | undefined): boolean => content === undefined || isRecord(content);
 
 /**
  * Pairs each of the query's entries with its versions. One that differs from the newest also gets its legacy form
@@ -263,7 +266,8 @@ export async function readEntryStates(query: StateQuery): Promise<readonly Proje
     const { versions, ...item } = missingItem;
     const contents = versions.map((version) => resolver.texts.getContent(version));
     const content = contents.at(-1);
-    const title = content === undefined ? item.title : getTitle(content);
+    const lastKnownContent = contents.findLast((text) => text !== undefined);
+    const title = lastKnownContent === undefined ? item.title : getTitle(lastKnownContent);
 
     // An obsolete entry needs no state, unless it was renamed. Renaming changes an ID that is derived from the title.
     const mayBeRenamed =

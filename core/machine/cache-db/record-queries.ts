@@ -55,14 +55,3 @@ export function selectReferencedRecords(sql: Sqlite, reference: RecordReference)
     .map(toCachedEntry)
     .filter(({ entry }) => isReferenced(describeRecord(entry) ?? {}, reference));
 }
-
-/** Selects the labels of a project's records, by the sequence number of each one's newest version. */
-export function selectRecordLabels(sql: Sqlite, project: string): Map<number, string> {
-  const query = `select ${CACHED_ENTRY_COLUMNS} from entries where origin = ? and ${NEWEST_DECISIONS} and instr(line, ?)`;
-  const labels = new Map<number, string>();
-  for (const { entry } of sql.all(query, project, SOURCE_MARKER).map(toCachedEntry)) {
-    const label = describeRecord(entry)?.label;
-    if (label !== undefined) labels.set(entry.sequence, label);
-  }
-  return labels;
-}

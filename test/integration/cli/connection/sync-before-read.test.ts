@@ -183,10 +183,11 @@ describe('syncing before a read', () => {
     succeeded(await own.ctx(['sync']));
     proxy.mute = true;
     const before = proxy.accepted;
-    for (let round = 0; round < 2; round++) {
+    for (const reason of [/within 1 s/, /Didn't ask the hub/]) {
       const { stdout, stderr } = succeeded(await own.ctx(['search', 'webhooks']));
       assert.match(stdout, /Webhooks come late/);
-      assert.match(stderr, /last synced at \d{4}-\d\d-\d\d \d\d:\d\d UTC.*within 1 s/);
+      assert.match(stderr, /last synced at \d{4}-\d\d-\d\d \d\d:\d\d UTC/);
+      assert.match(stderr, reason);
     }
     assert.equal(proxy.accepted, before + 1);
     proxy.mute = false;

@@ -3,12 +3,12 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { commit } from '../../../support/git';
+import { commit, git } from '../../../support/git';
 import { startHub } from '../../../support/hub-process';
 import { removeTempDirs } from '../../../support/processes';
 import { adr } from '../../../support/record-trees';
 import { story } from '../../../support/story';
-import { type Folder, joinTeam, startProject } from '../../../support/team';
+import { type Folder, joinTeam, openFolder, startProject } from '../../../support/team';
 import { hasTerminal, onTerminal } from '../../../support/terminal';
 
 const RECORDS = {
@@ -23,20 +23,20 @@ const RECORDS = {
 
 const NAME = /(?:\w+\/)?ADR-\d+|#\d+/;
 
+const findTitle = async (folder: Folder, name: string): Promise<string> =>
+  (await folder.json<{ entry: { title: string } }>('show', name)).entry.title;
+
+/** Returns the name in the first line that has the text, after checking that it opens the entry. */
+async function checkName(folder: Folder, output: string, text: string, title = text): Promise<string> {
+  const line = output.split('\n').find((candidate) => candidate.includes(text) && NAME.test(candidate));
+  const name = NAME.exec(line ?? '')?.[0] ?? assert.fail(`No name for "${text}" in:\n${output}`);
+  assert.equal(await findTitle(folder, name), title);
+  return name;
+}
+
 story('the names that ctx prints, where two series of ADRs share numbers (needs a terminal)', () => {
   let ada: Folder;
   let bob: Folder;
-
-  const findTitle = async (folder: Folder, name: string): Promise<string> =>
-    (await folder.json<{ entry: { title: string } }>('show', name)).entry.title;
-
-  /** Returns the name in the first line that has the text, after checking that it opens the entry. */
-  async function checkName(folder: Folder, output: string, text: string, title = text): Promise<string> {
-    const line = output.split('\n').find((candidate) => candidate.includes(text) && NAME.test(candidate));
-    const name = NAME.exec(line ?? '')?.[0] ?? assert.fail(`No name for "${text}" in:\n${output}`);
-    assert.equal(await findTitle(folder, name), title);
-    return name;
-  }
 
   before(async function () {
     if (!hasTerminal) this.skip();
@@ -79,11 +79,86 @@ story('the names that ctx prints, where two series of ADRs share numbers (needs 
     assert.equal(await checkName(bob, await bob.look('search', 'refund'), '· decision', 'Refund daily'), 'shop/ADR-4');
   });
 
+  it('work in the advice to share a replacement', async () => {
+    const replacement = ['Use drones', '-m', 'They are fast.', '--adr-folder', 'ship/docs/adr'];
+    const { stdout, stderr } = await ada.run(
+      'add',
+      'decision',
+      ...replacement,
+      '--replaces',
+      'ship/docs/adr/0003-rail.md',
+    );
+    const name = /its replacement: ctx share --id (\S+)/.exec(stdout + stderr)?.[1] ?? assert.fail(stdout + stderr);
+    assert.equal(await findTitle(ada, name), 'Use drones');
+  });
+
   it("are numbers in an error's advice, and IDs in a pipe", async () => {
     await ada.print('add', 'task', 'Paint the door', '--id', 'door', '--share');
     const { stdout } = await onTerminal(['accept', 'door'], { cwd: ada.cwd, env: ada.env });
     const number = /ctx task reopen (\d+)/.exec(stdout)?.[1] ?? assert.fail(stdout);
     assert.equal(await findTitle(ada, number), 'Paint the door');
     assert.match((await ada.run('accept', 'door')).stderr, /ctx task reopen door/);
+  });
+});
+
+describe('the names that ctx prints, where two drafts have the same ADR number (needs a terminal)', function () {
+  this.timeout(120_000);
+  let ada: Folder;
+  let bob: Folder;
+  let cy: Folder;
+
+  async function shareDraft(folder: Folder, branch: string, title: string): Promise<void> {
+    const file = `docs/adr/0002-${branch}.md`;
+    git(folder, 'switch', '-qc', branch);
+    fs.writeFileSync(
+      path.join(folder.cwd, file),
+      adr(title, 'Proposed', `We run ${branch}.`).replace('It is slow.', title),
+    );
+    commit(folder);
+    await folder.print('share', '--id', file);
+  }
+
+  before(async function () {
+    if (!hasTerminal) this.skip();
+    const hub = await startHub();
+    ada = await startProject(await joinTeam(hub, 'ada'), 'infra');
+    cy = await startProject(await joinTeam(hub, 'cy'), 'web');
+    fs.mkdirSync(path.join(ada.cwd, 'docs/adr'), { recursive: true });
+    fs.writeFileSync(path.join(ada.cwd, 'docs/adr/0001-cents.md'), adr('Count cents'));
+    commit(ada);
+
+    const user = await joinTeam(hub, 'bob');
+    bob = openFolder(path.join(user.cwd, '..', 'infra'), user.env);
+    git(bob, 'clone', '-q', ada.cwd, '.');
+    await bob.print('connection', 'register', '--project', 'infra', '--no-input');
+    for (const { env } of [ada, bob, cy]) env['CTX_WAIT_SECONDS'] = '20';
+
+    await shareDraft(bob, 'karpenter', 'Use Karpenter');
+    await shareDraft(ada, 'valkey', 'Use Valkey');
+    git(bob, 'switch', '-q', 'main');
+    await bob.print('accept', 'docs/adr/0002-valkey.md');
+  });
+  after(removeTempDirs);
+
+  it("work for the user's draft on another branch", async () => {
+    await checkName(bob, await bob.look('status'), 'Use Karpenter');
+    await checkName(bob, await bob.print('status'), 'Use Karpenter');
+  });
+
+  it('are the same in a list of both, and in advice', async () => {
+    const feed = await cy.look('feed');
+    await checkName(cy, feed, 'Use Karpenter');
+    const name = await checkName(cy, feed, 'Use Valkey');
+    assert.equal(await checkName(cy, await cy.print('reply', name, 'Fine.'), 'Use Valkey'), name);
+  });
+
+  it("don't call an ADR deleted because the project doesn't receive its newest version", async () => {
+    await ada.print('sync');
+    await ada.print('connection', 'unsubscribe', 'decision');
+    assert.doesNotMatch(await ada.look('status'), /Deleted locally|ctx delete|share --changed/);
+  });
+
+  it('work for a draft that is withdrawn', async () => {
+    await checkName(bob, await bob.look('withdraw', 'docs/adr/0002-karpenter.md'), 'Use Karpenter');
   });
 });

@@ -41,4 +41,18 @@ describe('a frozen hub (not run on Windows)', () => {
       assert.doesNotMatch(stdout + stderr, /Nothing (?:new|unread)/);
     }
   });
+
+  it("isn't said to have been waited for when it was skipped", async () => {
+    await web.run('list');
+    const { stderr } = await web.run('list');
+    assert.match(stderr, /Didn't ask the hub/);
+    assert.doesNotMatch(stderr, /within/);
+  });
+
+  it('is asked again after a timeout, if CTX_WAIT_SECONDS is set', async () => {
+    const patient = withWait('4');
+    assert.match((await patient.run('feed')).stderr, /warning/);
+    hub?.process.process.kill('SIGCONT');
+    assert.doesNotMatch((await patient.run('feed')).stderr, /warning/);
+  });
 });

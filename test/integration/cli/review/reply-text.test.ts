@@ -107,6 +107,13 @@ story("a reply's text", function () {
     assert.equal((await readLastReply()).text, '--force');
   });
 
+  it("may start with a dash in a flag's note too, which is shared even if there is no flag to clear", async () => {
+    assert.match(await ada.print('flag', '1', 'none', 'It stays.'), /no flag to clear, but your note was shared/);
+    await ada.print('flag', '1', 'outdated', '- v20');
+    assert.match(await ada.print('show', '1'), /It stays\.[^]*- v20/);
+    assert.equal((await ada.run('flag', '1', 'outdated', '--force')).code, 64);
+  });
+
   it('is written in the editor if none is given (needs a terminal)', async function () {
     if (!hasTerminal) this.skip();
     const writeInEditor = (editor: string) =>

@@ -89,6 +89,9 @@ story('sharing and receiving', () => {
     succeeded(await gamma.ctx(['connection', 'subscribe', 'learning']));
     succeeded(await gamma.ctx(['connection', 'sync']));
     assert.deepEqual(mirroredIds(gamma, 'hub/learnings.jsonl').length, 1);
+
+    succeeded(await gamma.ctx(['connection', 'subscribe', 'all']));
+    assert.equal(succeeded(await gamma.ctx(['connection', 'subscribe', 'decision'])).stdout, stdout);
   });
 
   it('two users of one repository can both register and share as the same project', async () => {
