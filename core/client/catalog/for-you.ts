@@ -23,7 +23,7 @@ export interface UserForYou extends ForYou {
   readonly names: readonly string[];
 }
 
-interface UserForYouQuery extends Pick<ForYouQuery, 'limit' | 'listsProposals'> {
+interface UserForYouQuery extends Pick<ForYouQuery, 'limit' | 'listsProposals' | 'entrySequence'> {
   /** Selects the replies and answers that are unread, or else all of them since a time. */
   readonly after: ReadMark | Date;
   readonly isSelected?: ForYouQuery['isSelected'] | undefined;
@@ -51,11 +51,11 @@ export async function refreshUnsubscribed({ reader, options: { env } }: Catalog)
 }
 
 function toQuery(
-  { after, isSelected = () => true, limit, listsProposals }: UserForYouQuery,
+  { after, isSelected = () => true, limit, listsProposals, entrySequence }: UserForYouQuery,
   project: string,
   done: (note: MentionId) => boolean,
 ): ForYouQuery {
-  const common = { nowMs: Date.now(), isSelected, limit, project, listsProposals };
+  const common = { nowMs: Date.now(), isSelected, limit, project, listsProposals, entrySequence };
   if (after instanceof Date)
     return { ...common, replyRange: { afterSequence: 0, readSequences: [], since: after.toISOString() } };
   return {

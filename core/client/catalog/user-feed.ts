@@ -276,7 +276,7 @@ export async function markNotesRead(catalog: Catalog, sequence: number): Promise
   const { reader: readerProject, options } = catalog;
   const readMark = (await loadReadMark(readerProject, options.env)) ?? EVERYTHING_READ;
   const isSelected = (entry: ReceivedView): boolean => entry.sequence === sequence;
-  const forYou = await loadForYou(catalog, { after: readMark, isSelected, limit: 1 });
+  const forYou = await loadForYou(catalog, { after: readMark, isSelected, entrySequence: sequence, limit: 1 });
   await markForYouRead(readerProject, options.env, forYou);
 }
 

@@ -1,11 +1,12 @@
 /** Decides what is "For you". A client runs this on its cache, and the hub on its index, so that they agree. */
 
+import { groupBy } from '../../base/group-by';
 import { getOldestMentionTime, isDone } from '../../model/entry/done-mentions';
 import { getPersonName } from '../../model/entry/entry';
 import { type EntryNotes, isNoteBy, keepNewestNotes, type Note } from '../../model/entry/notes';
 import { isWrittenBy } from '../../model/entry/read-mark';
 import { findTextMention, isMentionOpen, type Mention, type Recipient } from '../../model/lifecycle/audience';
-import type { Versions } from '../../model/lifecycle/lifecycle';
+import type { VersionName, Versions } from '../../model/lifecycle/lifecycle';
 import type { FlaggedView, ReceivedView } from '../../reading/view/entry-view';
 import type { Sqlite } from '../database/sqlite';
 import type { EntryReader, FlagAnswer } from './entry-reader';
@@ -59,6 +60,8 @@ export interface ForYouQuery {
   readonly listsProposals?: boolean | undefined;
   /** Selects the entries with mentions, replies and answers. */
   readonly isSelected: (entry: ReceivedView) => boolean;
+  /** Looks for mentions and replies only on the entry that has this version, without loading any other. */
+  readonly entrySequence?: number | undefined;
   /** Leaves out replies and answers. */
   readonly isRead?: ((entry: ReceivedView, note: Pick<Note, 'sequence' | 'at'>) => boolean) | undefined;
   /** Also lists the mentions that the user has answered or is done with. */
@@ -116,20 +119,17 @@ class ForYouScan {
 
   listMentioned(): MentionedEntry[] {
     const { recipient, query } = this;
-    const placesByEntry = new Map<Versions, NamedPlace[]>();
-    for (const place of selectMentions(this.sql, recipient.names, this.oldestTime)) {
-      if (query.listsClosed !== true && isDone(place, recipient.done)) continue;
-      const versions = this.entries.shared.findVersions({ origin: place.origin, id: place.versionId });
-      if (versions === undefined) continue;
-      const places = placesByEntry.get(versions) ?? [];
-      places.push(place);
-      placesByEntry.set(versions, places);
-    }
+    const places = selectMentions(this.sql, recipient.names, this.oldestTime).filter(
+      (place) => query.listsClosed === true || !isDone(place, recipient.done),
+    );
+    // Grouping them by entry would load every entry, also those beyond the limit.
+    const placesByOrigin = groupBy(places, ({ origin }) => origin);
+    const candidates = places.map(({ origin, versionId }) => ({ origin, id: versionId }));
 
     const mentioned: MentionedEntry[] = [];
-    for (const [versions, places] of placesByEntry) {
+    for (const versions of this.scanEntries(candidates)) {
       if (mentioned.length === query.limit) break;
-      const mentions = this.listMentions(versions, places);
+      const mentions = this.listMentions(versions, placesByOrigin.get(versions[0].origin) ?? []);
       const entry = mentions.length === 0 ? undefined : this.describeIfSelected(versions);
       if (entry !== undefined) mentioned.push({ entry, mentions });
     }
@@ -140,11 +140,13 @@ class ForYouScan {
     const { sql, recipient, query } = this;
     if (!hasRepliesAfter(sql, query.replyRange.afterSequence)) return [];
     const mentioning = new Set(selectMentions(sql, recipient.names, '').map(({ sequence }) => sequence));
+    const candidates = this.replyQueries.scanCandidates(recipient, query.replyRange, mentioning);
 
     const replied: RepliedEntry[] = [];
-    for (const { versions, replies } of this.replyQueries.scanFor(recipient, query.replyRange, mentioning)) {
+    for (const versions of this.scanEntries(candidates)) {
       if (replied.length === query.limit) break;
-      const entry = this.describeIfSelected(versions);
+      const replies = this.replyQueries.listFor(versions, recipient, query.replyRange, mentioning);
+      const entry = replies.length === 0 ? undefined : this.describeIfSelected(versions);
       if (entry === undefined) continue;
       const unreadReplies = replies.filter((reply) => query.isRead?.(entry, reply) !== true);
       if (unreadReplies.length > 0) replied.push({ entry, replies: unreadReplies });
@@ -179,10 +181,28 @@ class ForYouScan {
       .sort((a, b) => b.sequence - a.sequence);
   }
 
+  /** Yields the entry that the query names, or else each candidate's entry once. Loads an entry only when it is needed. */
+  private *scanEntries(candidates: Iterable<VersionName>): Generator<Versions> {
+    const { entrySequence } = this.query;
+    if (entrySequence !== undefined) {
+      yield* this.entries.shared.loadBySequence([entrySequence]);
+      return;
+    }
+
+    const scannedEntries = new Set<Versions>();
+    for (const name of candidates) {
+      const versions = this.entries.shared.findVersions(name);
+      if (versions === undefined || scannedEntries.has(versions)) continue;
+      scannedEntries.add(versions);
+      yield versions;
+    }
+  }
+
   private describeIfSelected(versions: Versions): ReceivedView | undefined {
     return this.entries.describeNewest([versions]).find(this.query.isSelected);
   }
 
+  /** @param places may include those of other entries */
   private listMentions(versions: Versions, places: readonly NamedPlace[]): Mention[] {
     const { recipient } = this;
     const names = new Map(places.map(({ sequence, name }) => [sequence, name]));

@@ -21,6 +21,9 @@ export interface ReplyRange {
 
 type ReplyRow = [sequence: number, client: string, at: string, text: string, format: ReplyFormat | null];
 
+/** How many of the newest replies are searched first. */
+const RECENT_REPLY_COUNT = 500;
+
 const IN_RANGE = `replies.sequence > ? and replies.sequence not ${IN_LIST} and (? = '' or at >= ?)`;
 const ON_ENTRY = `origin = ? and version_id ${IN_LIST} and type ${IN_LIST}`;
 
@@ -81,31 +84,31 @@ export class ReplyQueries {
   }
 
   /**
-   * Lists the entries that have replies for a user, with those replies. The entry with the newest one comes first.
+   * Lists those of an entry's replies that are for a user, oldest first.
    * @param mentioning the positions of the replies that mention the user
    */
-  *scanFor(
-    reader: Recipient,
-    range: ReplyRange,
-    mentioning: ReadonlySet<number>,
-  ): Generator<{ versions: Versions; replies: readonly Note[] }> {
-    const scannedEntries = new Set<Versions>();
-    for (const name of this.listCandidates(reader, range, mentioning)) {
-      const versions = this.source.findVersions(name);
-      if (versions === undefined || scannedEntries.has(versions)) continue;
-      scannedEntries.add(versions);
+  listFor(versions: Versions, reader: Recipient, range: ReplyRange, mentioning: ReadonlySet<number>): Note[] {
+    const { author } = this.source.lifecycles.describe(versions).fields;
+    const involvement = { origin: versions[0].origin, author, firstNoteSequence: this.findFirstNote(versions, reader) };
+    const inRange = this.select(
+      `${ON_ENTRY} and ${IN_RANGE}`,
+      ...this.toEntryValues(versions),
+      ...toRangeValues(range),
+    );
+    const isMention = (reply: Note): boolean => mentioning.has(reply.sequence) && !isNoteBy(reply, reader.client);
+    return inRange.filter((reply) => isMention(reply) || isReplyFor(reply, involvement, reader));
+  }
 
-      const { author } = this.source.lifecycles.describe(versions).fields;
-      const involvement = { origin: name.origin, author, firstNoteSequence: this.findFirstNote(versions, reader) };
-      const inRange = this.select(
-        `${ON_ENTRY} and ${IN_RANGE}`,
-        ...this.toEntryValues(versions),
-        ...toRangeValues(range),
-      );
-      const isMention = (reply: Note): boolean => mentioning.has(reply.sequence) && !isNoteBy(reply, reader.client);
-      const replies = inRange.filter((reply) => isMention(reply) || isReplyFor(reply, involvement, reader));
-      if (replies.length > 0) yield { versions, replies };
-    }
+  /**
+   * Yields the versions that may have replies for a user, the one with the newest reply first. A caller with a limit may
+   * need only those with recent replies, so these come before all others are searched, and are then repeated.
+   */
+  *scanCandidates(reader: Recipient, range: ReplyRange, mentioning: ReadonlySet<number>): Generator<VersionName> {
+    const query = `select sequence from replies order by sequence desc limit 1 offset ${RECENT_REPLY_COUNT}`;
+    const afterSequence = Number(this.sql.all(query)[0]?.['sequence'] ?? 0);
+    if (afterSequence > range.afterSequence)
+      yield* this.listCandidates(reader, { ...range, afterSequence }, mentioning);
+    yield* this.listCandidates(reader, range, mentioning);
   }
 
   /** Selects replies, oldest first. They come as one JSON text, because WebAssembly's SQLite is slow to pass many rows. */
@@ -125,8 +128,8 @@ export class ReplyQueries {
   }
 
   /**
-   * Lists the versions that may have replies for a user. Loading an entry is slow, so this leaves out each entry that
-   * has only one version, and nothing to do with the user.
+   * Lists the versions that may have replies for a user, the one with the newest reply first. Loading an entry is slow,
+   * so this leaves out each entry that has only one version, and nothing to do with the user.
    */
   private listCandidates(
     { client, projects }: Recipient,
