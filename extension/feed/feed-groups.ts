@@ -44,14 +44,17 @@ const FIRST_BURST_ROWS = 5;
 /** The row that folds a burst takes as much room as one more entry. */
 const MAX_UNFOLDED_ROWS = FIRST_BURST_ROWS + 1;
 
-/** Whether the user shared this, from any project or machine. */
-const isSharedByUser = (entry: Pick<ArrivedEntry, 'client' | 'news'>, reader: FeedReader): boolean =>
-  getPersonName((entry.news ?? entry).client) === getPersonName(reader.client);
+/** Whether a person shared this, from any project or machine. The first test is much faster than the second. */
+function isSharedBy(entry: Pick<ArrivedEntry, 'client' | 'news'>, person: string): boolean {
+  const { client } = entry.news ?? entry;
+  return client.startsWith(person) && getPersonName(client) === person;
+}
 
 /** Unlike `ctx feed`, the editor also lists what was read, so the user finds their own shares without a count. */
 export function createEditorUnreadTest(mark: ReadMark, reader: FeedReader): (entry: ArrivedEntry) => boolean {
   const isUnread = createUnreadTest(mark, reader);
-  return (entry) => isUnread(entry) && !isSharedByUser(entry, reader);
+  const user = getPersonName(reader.client);
+  return (entry) => isUnread(entry) && !isSharedBy(entry, user);
 }
 
 export function toArrival(entry: ArrivedEntry & { readonly createdAt?: string }): Arrival {

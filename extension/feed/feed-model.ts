@@ -243,6 +243,7 @@ export class FeedModel {
   private readonly groupLimits = new Map<string, number>();
   private readonly unreadTests = new Map<SourceId, (entry: ArrivedEntry) => boolean>();
   private unreadEntries: readonly EntryStub[] | undefined;
+  private unloadedEntries: readonly EntryStub[] | undefined;
   private concernRows: readonly EntryRow[] | undefined;
   private scanLimit = SCAN_PAGE_SIZE;
   private currentFilter = SHOW_ALL;
@@ -280,11 +281,10 @@ export class FeedModel {
     const rows = loaded.slice(0, this.getGroupLimit(UNREAD_GROUP)).map((row) => ({ ...row, namesProject: true }));
     const unread = this.listOtherUnread()
       .filter(({ entry }) => matchesFilter(this.filter, entry))
-      .filter(({ source, entry }) => !this.hasArrivedSinceFreeze(source, entry))
-      .map(({ entry }) => entry);
-    const shownKeys = new Set(rows.map(({ entry }) => entryKey(entry)));
-    const restCount = unread.filter((entry) => !shownKeys.has(entryKey(entry))).length;
-    return { rows, restCount, unread };
+      .filter(({ source, entry }) => !this.hasArrivedSinceFreeze(source, entry));
+    const isShown = this.createRowTest(rows);
+    const restCount = unread.filter((stub) => !isShown(stub)).length;
+    return { rows, restCount, unread: unread.map(({ entry }) => entry) };
   }
 
   /** Other projects' tasks, newest first. They ask nothing of the user, so they share one row. */
@@ -292,7 +292,7 @@ export class FeedModel {
     const { isFolded } = this.layout;
     const allRows = this.listEntryRows();
     const loaded = allRows.filter((row) => isFolded(row.entry) && !this.isUnderUnread(row));
-    const unloaded = this.listUnloaded(allRows).filter(({ entry }) => isFolded(entry));
+    const unloaded = this.listUnloaded(allRows, ({ entry }) => isFolded(entry));
     const rows = loaded.slice(0, this.getGroupLimit(FOLDED_TASKS)).map((row) => ({ ...row, namesProject: true }));
     return { rows, restCount: loaded.length + unloaded.length - rows.length };
   }
@@ -461,10 +461,7 @@ export class FeedModel {
 
   /** Creates a function that tells whether an entry is under "For you". */
   createForYouTest(): (entry: EntryStub) => boolean {
-    const keys = new Set(
-      this.forYouRows.map(({ source, entry }) => `${this.getPage(source).hubId} ${entryKey(entry)}`),
-    );
-    return ({ key }) => keys.has(key);
+    return this.createRowTest(this.forYouRows);
   }
 
   /** Lists the unread entries that aren't under "For you". */
@@ -569,6 +566,12 @@ export class FeedModel {
     return { limit: pageCount * pageSize, pageSize, groupLimits, isFolded };
   }
 
+  /** Creates a function that tells whether an entry has one of these rows. */
+  private createRowTest(rows: readonly EntryRow[]): (entry: EntryStub) => boolean {
+    const keys = new Set(rows.map(({ source, entry }) => `${this.getPage(source).hubId} ${entryKey(entry)}`));
+    return ({ key }) => keys.has(key);
+  }
+
   private countShownRows(name: string): number {
     const batch = this.listReadBatches().find((listed) => listed.name === name);
     return batch === undefined ? this.getGroupLimit(name) : getBatchLimit(this.layout, batch);
@@ -594,6 +597,7 @@ export class FeedModel {
 
   private forgetUnread(): void {
     this.unreadEntries = undefined;
+    this.unloadedEntries = undefined;
     this.concernRows = undefined;
     this.unreadTests.clear();
   }
@@ -668,21 +672,20 @@ export class FeedModel {
   private listReadBatches(): Batch<EntryRow | EntryStub>[] {
     const { layout } = this;
     const rows = this.listEntryRows();
-    const unloaded = this.listUnloaded(rows);
     const getArrival = (item: EntryRow | EntryStub): Arrival =>
       isLoaded(item) ? this.getArrival(item) : toArrival(item.entry);
     const readRows = rows.filter((row) => !this.isUnderUnread(row));
-    const readStubs = unloaded.filter(({ source, entry }) => !this.isUnreadRow(source, entry));
+    const readStubs = this.listUnloaded(rows, ({ source, entry }) => !this.isUnreadRow(source, entry));
     const items = [...readRows, ...readStubs].filter(({ entry }) => !layout.isFolded(entry));
     return listBatches(items, getArrival);
   }
 
-  /** Lists the entries that were only counted, unless they have a row elsewhere in the feed. */
-  private listUnloaded(rows: readonly EntryRow[]): EntryStub[] {
+  /** Lists the selected ones of the entries that were only counted, unless they have a row elsewhere in the feed. */
+  private listUnloaded(rows: readonly EntryRow[], isSelected: (stub: EntryStub) => boolean): EntryStub[] {
     const listedRows = [...rows, ...this.forYouRows];
     const listedKeys = new Set(listedRows.map(({ entry }) => entryKey(entry)));
-    const isUnlisted = (entry: ArrivedEntry): boolean => !listedKeys.has(entryKey(entry));
-    return this.listStubs((_, page) => page.unloaded.filter(isUnlisted));
+    this.unloadedEntries ??= this.listStubs((_, page) => page.unloaded);
+    return this.unloadedEntries.filter((stub) => isSelected(stub) && !listedKeys.has(entryKey(stub.entry)));
   }
 
   /** Lists a batch's rows. If it has more entries, a row for those follows the last one. */

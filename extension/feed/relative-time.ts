@@ -8,6 +8,10 @@ const UNITS: readonly (readonly [Intl.RelativeTimeFormatUnit, number])[] = [
   ['minute', 60],
 ];
 
+/** Each redraw formats every row's age. Creating a format is slow, and its memory is outside the heap. */
+const relativeFormats = new Map<string, Intl.RelativeTimeFormat>();
+const unitFormats = new Map<string, Intl.NumberFormat>();
+
 /**
  * Formats a timestamp as a relative time. A future timestamp (caused by clock skew) is treated as the current time, and
  * an invalid timestamp is returned unchanged.
@@ -16,7 +20,8 @@ export function formatRelativeTime(timestamp: string, nowMs: number, language: s
   const timeMs = Date.parse(timestamp);
   if (Number.isNaN(timeMs)) return timestamp;
   const seconds = Math.max(0, (nowMs - timeMs) / 1000);
-  const format = new Intl.RelativeTimeFormat(language, { numeric: 'auto' });
+  const format = relativeFormats.get(language) ?? new Intl.RelativeTimeFormat(language, { numeric: 'auto' });
+  relativeFormats.set(language, format);
   for (const [unit, size] of UNITS) if (seconds >= size) return format.format(-Math.floor(seconds / size), unit);
   return format.format(0, 'second');
 }
@@ -27,9 +32,11 @@ export function formatShortAge(timestamp: string, nowMs: number, language: strin
   const largestUnit = UNITS.find(([unit, size]) => unit !== 'month' && seconds >= size);
   if (largestUnit === undefined) return formatRelativeTime(timestamp, nowMs, language);
   const [unit, size] = largestUnit;
-  return new Intl.NumberFormat(language, { style: 'unit', unit, unitDisplay: 'narrow' }).format(
-    Math.floor(seconds / size),
-  );
+  const key = `${language} ${unit}`;
+  const format =
+    unitFormats.get(key) ?? new Intl.NumberFormat(language, { style: 'unit', unit, unitDisplay: 'narrow' });
+  unitFormats.set(key, format);
+  return format.format(Math.floor(seconds / size));
 }
 
 export type Period = 'Today' | 'Last 7 days' | 'Earlier';

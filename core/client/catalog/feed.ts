@@ -73,6 +73,10 @@ function listPlacedEntries(source: CachedVersions, versions: Versions, sequence:
     .filter((entry) => getFeedSequence(entry) === sequence);
 }
 
+/** A transaction blocks the thread, so it takes no further step after this many, or once it has loaded more versions. */
+const MAX_KNOWN_STEPS = 10;
+const MAX_UNKNOWN_VERSIONS = 100;
+
 /** One pass through the log, from its end. */
 class FeedScan {
   private readonly arrivals: ArrivedEntry[] = [];
@@ -80,6 +84,8 @@ class FeedScan {
 
   /** Where the log ended at the first step. */
   private lastSequence: number | undefined;
+  /** How many versions the current transaction has loaded. */
+  private loadedCount = 0;
 
   constructor(private readonly query: FeedQuery) {}
 
@@ -89,10 +95,25 @@ class FeedScan {
   }
 
   /**
-   * Reads the next step.
-   * @returns where the step after it ends, or undefined if the scan is complete
+   * Reads as many steps as fit in one transaction. Opening the cache costs more than a step whose rows are known.
+   * @returns where the next step ends, or undefined if the scan is complete
    */
   advance(sql: Sqlite, end: number): number | undefined {
+    const { knownArrivals } = this.query;
+    knownArrivals?.validate(sql);
+    const source = new CachedVersions(sql, { nowMs: Date.now() });
+    this.loadedCount = 0;
+
+    let nextEnd = this.readStep(sql, source, end);
+    if (knownArrivals === undefined) return nextEnd;
+    for (let steps = 1; steps < MAX_KNOWN_STEPS; steps++) {
+      if (nextEnd === undefined || this.loadedCount > MAX_UNKNOWN_VERSIONS) break;
+      nextEnd = this.readStep(sql, source, nextEnd);
+    }
+    return nextEnd;
+  }
+
+  private readStep(sql: Sqlite, source: CachedVersions, end: number): number | undefined {
     const {
       afterSequence: start = 0,
       since,
@@ -108,7 +129,8 @@ class FeedScan {
     const upToSequence = selectLastArrival(sql, Math.min(end, this.lastSequence));
     const afterSequence = Math.max(start, upToSequence - stepSize);
     const types = kinds?.map(toEntryType) ?? ENTRY_TYPES;
-    this.addArrivals(sql, { afterSequence, upToSequence, types, origin: project, excludedOrigins: excludedProjects });
+    const range = { afterSequence, upToSequence, types, origin: project, excludedOrigins: excludedProjects };
+    this.addArrivals(sql, source, range);
 
     const next = selectEntryUpTo(sql, afterSequence);
     const hasNext =
@@ -143,10 +165,10 @@ class FeedScan {
   /** Yields what the feed shows at each position, newest first. Loads only the versions that aren't known. */
   private *scanPlaces(sql: Sqlite, source: CachedVersions, range: FeedRange): Generator<PlacedEntries> {
     const { knownArrivals } = this.query;
-    knownArrivals?.validate(sql);
     for (const page of scanArrivalPages(sql, range)) {
       const unknownSequences = page.filter((sequence) => knownArrivals?.find(sequence) === undefined);
       const rows = new Map(selectRows(sql, unknownSequences).map((row) => [row.entry.sequence, row]));
+      this.loadedCount += rows.size;
       for (const sequence of page) {
         const row = rows.get(sequence);
         const placed = row === undefined ? knownArrivals?.find(sequence) : this.describePlace(source, row);
@@ -165,9 +187,8 @@ class FeedScan {
     return placed;
   }
 
-  private addArrivals(sql: Sqlite, range: FeedRange): void {
+  private addArrivals(sql: Sqlite, source: CachedVersions, range: FeedRange): void {
     const { kinds, since, isSelected, limit } = this.query;
-    const source = new CachedVersions(sql, { nowMs: Date.now() });
     for (const { receivedMs, entries } of this.scanPlaces(sql, source, range)) {
       if (this.arrivals.length > limit || receivedMs < (since?.getTime() ?? 0)) break;
       for (const entry of entries) {

@@ -16,6 +16,7 @@ import type { ArrivedEntry } from '../../model/entry/read-mark';
 import { getDeclaredStage } from '../../model/entry/status';
 import { REPLACES_MARKER } from '../../model/fields/markers';
 import { isDraft, type Version, type Versions } from '../../model/lifecycle/lifecycle';
+import { findSuccessorReference } from '../../model/lifecycle/references';
 
 /** What the feed shows at one version's position. */
 export interface PlacedEntries {
@@ -23,9 +24,12 @@ export interface PlacedEntries {
   readonly entries: readonly ArrivedEntry[];
 }
 
-/** A draft expires, and a retirement or a replacement depends on the other entry. */
+const namesSuccessor = (version: Version): boolean =>
+  getDeclaredStage(version) === 'obsolete' && findSuccessorReference(version.content) !== undefined;
+
+/** A draft expires, and a version that names a successor or a predecessor depends on the other entry. */
 const mayChangeByItself = (version: Version): boolean =>
-  isDraft(version) || getDeclaredStage(version) === 'obsolete' || version.content.includes(REPLACES_MARKER);
+  isDraft(version) || namesSuccessor(version) || version.content.includes(REPLACES_MARKER);
 
 export class KnownArrivals {
   private readonly placedBySequence = new Map<number, PlacedEntries>();

@@ -32,10 +32,10 @@ export function selectLastArrival(sql: Sqlite, upToSequence: number): number {
  */
 export function* scanArrivalPages(sql: Sqlite, range: FeedRange): Generator<readonly number[]> {
   const { afterSequence, upToSequence, types, origin, excludedOrigins = [] } = range;
-  // An entry may replace one of another type.
+  // An entry may replace one of another type. With `or`, SQLite would search every text before it tests the type.
   const query = `select sequence ${fromIndex('arrivals')} and sequence > ? and sequence < ?
     and origin = coalesce(?, origin) and origin not in (select value from json_each(?))
-    and (type in (select value from json_each(?)) or ${CLAIM_CONDITION})
+    and case when type in (select value from json_each(?)) then 1 else ${CLAIM_CONDITION} end
     order by sequence desc limit ${PAGE_SIZE}`;
   const filterValues = [origin ?? null, JSON.stringify(excludedOrigins), JSON.stringify(types)];
   for (let beforeSequence = upToSequence + 1; ;) {

@@ -130,8 +130,12 @@ export function isNews(entry: ArrivedEntry, reader: FeedReader): boolean {
 /** Creates a function that tells whether an entry is news that the reader hasn't seen. */
 export function createUnseenTest(mark: ReadMark, reader: FeedReader): (entry: ArrivedEntry) => boolean {
   const readKeys = new Set(mark.beyond);
+  // Most entries fail the test of the ID, which saves building thousands of keys.
+  const readIds = new Set(mark.beyond.map((key) => key.slice(key.indexOf('/') + 1)));
   const wasOpened = ({ origin, id, news }: ArrivedEntry): boolean =>
-    (news?.ids ?? [id]).some((versionId) => readKeys.has(entryKey({ origin, id: versionId })));
+    (news?.ids ?? [id]).some(
+      (versionId) => readIds.has(versionId) && readKeys.has(entryKey({ origin, id: versionId })),
+    );
   return (entry) => !hasReadPast(mark, getFeedSequence(entry), entry) && !wasOpened(entry) && isNews(entry, reader);
 }
 

@@ -1,13 +1,18 @@
 /** What the editor's feed and Projects view load from a real cache, which must agree with the CLI. */
 
 import assert from 'node:assert/strict';
+import { mock } from 'node:test';
 import { DAY_MS } from '../../../../core/base/units';
+import { loadReadMark } from '../../../../core/client/cache/read-marks';
 import { Catalog } from '../../../../core/client/catalog/catalog';
 import { KnownArrivals } from '../../../../core/client/catalog/known-arrivals';
+import { loadForYou, markNotesRead } from '../../../../core/client/catalog/user-feed';
 import { projectPaths } from '../../../../core/client/project/project-directory';
+import { CachedVersions } from '../../../../core/machine/cache-db/version-source';
+import { Database } from '../../../../core/machine/database/database';
 import { formatLocalDay } from '../../../../core/model/context-files/entry-input';
 import { addBacklogMark, BACKLOG_TOOL_SUFFIX } from '../../../../core/model/entry/backlog';
-import type { PublishedEntry } from '../../../../core/model/entry/entry';
+import { getPersonName, type PublishedEntry } from '../../../../core/model/entry/entry';
 import { ANONYMOUS_READER } from '../../../../core/model/entry/read-mark';
 import { WITHDRAW_TOOL } from '../../../../core/model/entry/stage';
 import { NOT_A_RECORD_STATUS } from '../../../../core/model/lifecycle/verdicts';
@@ -221,6 +226,10 @@ story("the editor's feed and Projects view", () => {
     await share(create('edited', { supersedes: 'busy-3' }));
     assert.equal(await countLoaded(), 1);
 
+    await share(create('retired', { supersedes: 'busy-5' }, '\n\n**Status**: Deprecated'));
+    assert.equal(await countLoaded(), 1);
+    assert.equal(await countLoaded(), 0);
+
     await share(create('successor', {}, '\n\n**Status**: Proposed\n\n**Replaces**: (busy-4)'));
     await countLoaded();
     await share(create('accepted', { supersedes: 'successor' }, '\n\n**Replaces**: (busy-4)'));
@@ -231,5 +240,50 @@ story("the editor's feed and Projects view", () => {
     await countLoaded();
     await operate(hub, 'hide', 'busy/edited-again', '--reason', 'A mistake');
     await countLoaded();
+  });
+
+  describe('the work of a reload', () => {
+    afterEach(() => mock.restoreAll());
+
+    it('opens the cache once for several steps whose entries are known', async () => {
+      await publishProjects(hub, [['steps', createMany('step', 400)]]);
+      await output(web, 'sync');
+      const { lastSequence } = await load();
+      const query = {
+        afterSequence: lastSequence - 400,
+        stepSize: 101,
+        limit: 400,
+        knownArrivals: new KnownArrivals(),
+      };
+      const reads = mock.method(Database.prototype, 'read');
+
+      const feed = await open().scanFeed(query);
+      assert.deepEqual([feed.entries.length, reads.mock.callCount()], [400, 4]);
+      reads.mock.resetCalls();
+      assert.deepEqual(await open().scanFeed(query), feed);
+      assert.equal(reads.mock.callCount(), 1);
+    });
+
+    it('stops loading the entries with mentions at the limit', async () => {
+      const user = getPersonName((await open().readSummary())?.connection.client ?? '');
+      const asking = ['first', 'second', 'third', 'fourth'].map((id) => create(id, {}, ` Right, @${user}?`));
+      await publishProjects(hub, [['asking', asking]]);
+      await output(web, 'sync');
+      const loads = mock.method(CachedVersions.prototype, 'loadVersions');
+
+      const { mentioned } = await loadForYou(open(), { after: { upTo: 0, beyond: [] }, limit: 1 });
+      const loadedIds = [...new Set(loads.mock.calls.map((call) => call.arguments[0].entry.id))];
+      assert.deepEqual([mentioned.map(({ entry }) => entry.id), loadedIds], [['fourth'], ['fourth', 'third']]);
+    });
+
+    it("loads no other entry to mark one entry's mentions as read", async () => {
+      const { lastSequence } = await load();
+      const loads = mock.method(CachedVersions.prototype, 'loadVersions');
+
+      await markNotesRead(open(), lastSequence - 3);
+      const loadedIds = [...new Set(loads.mock.calls.map((call) => call.arguments[0].entry.id))];
+      assert.deepEqual(loadedIds, ['first']);
+      assert.deepEqual((await loadReadMark(projectPaths(web.dir), web.env))?.beyond, ['asking/first']);
+    });
   });
 });

@@ -3,8 +3,13 @@ import path from 'node:path';
 import { getAt } from '../../../../../core/base/get-at';
 import { DAY_MS } from '../../../../../core/base/units';
 import { EntryCache } from '../../../../../core/machine/cache-db/entry-cache';
-import { scanArrivals, selectProposedSequences } from '../../../../../core/machine/cache-db/feed-queries';
+import {
+  scanArrivalPages,
+  scanArrivals,
+  selectProposedSequences,
+} from '../../../../../core/machine/cache-db/feed-queries';
 import { selectBacklogs, selectImported } from '../../../../../core/machine/cache-db/import-queries';
+import { CLAIM_CONDITION } from '../../../../../core/machine/cache-db/partial-indexes';
 import { selectEntryCounts } from '../../../../../core/machine/cache-db/project-totals';
 import { CachedVersions } from '../../../../../core/machine/cache-db/version-source';
 import { openSqlite, type Sqlite } from '../../../../../core/machine/database/sqlite';
@@ -145,6 +150,16 @@ describe("the cache's partial indexes", () => {
     });
     assert.match(plans.join('\n'), /INDEX imports[^]*INDEX arrivals[^]*INDEX claims/);
     assert.doesNotMatch(plans.join('\n'), /SCAN entries(?! USING (?:COVERING )?INDEX claims)|rowid<|GROUP BY/);
+  });
+
+  it('spare the feed a search in the text of the types that it wants', async () => {
+    const sequences = await cache.read((sql) => {
+      // This condition fails for each text that it is tried on.
+      const all: Sqlite['all'] = (query, ...values) =>
+        sql.all(query.replace(CLAIM_CONDITION, `json(line || 'malformed')`), ...values);
+      return [...scanArrivalPages({ ...sql, all }, WHOLE_LOG)].flat();
+    });
+    assert.deepEqual(sequences, listSequences(ENTRIES.filter((entry) => !isBacklog(entry))).reverse());
   });
 
   it("keep their definitions, because an upgrade doesn't create them again", async () => {
