@@ -123,7 +123,7 @@ describe('read limits', () => {
   });
 
   it('rejects an invalid type, an invalid project and an empty grant', async () => {
-    for (const args of [['--types', 'decisions'], ['--origins', 'a,,b'], []]) {
+    for (const args of [['--types', 'opinion'], ['--origins', 'a,,b'], []]) {
       const { code } = await hubCommand(hub.dataDir, 'client', 'grant', reader.clientId, ...args);
       assert.equal(code, 64, args.join(' '));
     }
