@@ -3,6 +3,10 @@
 import type { CommittedText } from '../history/entry-history';
 import type { EntryVersion } from '../outbox/entry-versions';
 
+/** Drops each version that has the same text as the one before it. */
+export const dropRepeatedVersions = (chain: readonly EntryVersion[]): EntryVersion[] =>
+  chain.filter(({ sha256 }, index) => sha256 !== chain[index - 1]?.sha256);
+
 /**
  * Whether any of the commits contains the newest version.
  * @param commits the commits to search, newest first

@@ -4,6 +4,7 @@
  * text.
  */
 
+import { lazy } from '../../base/lazy';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import type { PublishedEntry, StoredEntry } from '../../model/entry/entry';
 import { groupRuleVersions } from '../../model/entry/rule-id';
@@ -22,6 +23,7 @@ import type { HubFolder } from '../state/hub-folder';
 import { openProjectSession } from '../transport/address-failover';
 import { type HubSession, withSession } from '../transport/hub-session';
 import { planAdoption } from './adoption-changes';
+import { containsNewestVersion, dropRepeatedVersions } from './committed-version';
 import { describePrivateItems, type ProjectItem } from './project-item';
 import type { ProjectStates } from './project-states';
 import { readRuleHistory } from './rule-history';
@@ -95,24 +97,30 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
   const editedRules = items.filter((item) => item.hasUnsharedEdit && !unmergedRules.includes(item));
   const editedRuleIds = new Set(isRepository ? [] : editedRules.map(({ id }) => id));
 
+  const readHistory = lazy(() => readRuleHistory({ root, folders, ruleIds: new Set(hubChains.keys()) }, ['HEAD']));
+
+  const hasHadVersionInEffect = async (ruleId: string): Promise<boolean> => {
+    const draftIds = new Set(hubChains.get(ruleId)?.flatMap(({ id, meta }) => (meta?.draft === undefined ? [] : id)));
+    const chain = chains.get(ruleId)?.filter(({ id }) => !draftIds.has(id)) ?? [];
+    return containsNewestVersion((await readHistory())?.get(ruleId) ?? [], dropRepeatedVersions(chain));
+  };
+
   // Whether this checkout may replace the hub's newest version of a rule.
-  const mayOverride = (ruleId: string, newestVersion: StoredEntry | undefined): boolean => {
+  const mayOverride = async (ruleId: string, newestVersion: StoredEntry | undefined): Promise<boolean> => {
     if (isRepository) return !isOutdated;
     if (newestVersion === undefined || editedRuleIds.has(ruleId)) return true;
     // A teammate may have shared a correction that this user's clone doesn't have yet.
     const isCheckoutNewer =
       newestVersion.client === connection.client ||
-      Date.parse(newestVersion.received_at) < (head?.timeSeconds ?? 0) * 1000;
+      Date.parse(newestVersion.received_at) < (head?.timeSeconds ?? 0) * 1000 ||
+      (await hasHadVersionInEffect(ruleId));
     return !isOutdated && isCheckoutNewer;
   };
 
   // While a rule file is invalid, a missing rule may only be unreadable.
-  const missingRuleIds = new Set(
-    errors.length > 0 ? [] : [...hubChains.keys()].filter((ruleId) => !localRules.has(ruleId)),
-  );
-  const history =
-    missingRuleIds.size === 0 ? undefined : await readRuleHistory({ root, folders, ruleIds: missingRuleIds }, ['HEAD']);
-  const deletedRuleIds = [...missingRuleIds].filter((ruleId) => {
+  const missingRuleIds = errors.length > 0 ? [] : [...hubChains.keys()].filter((ruleId) => !localRules.has(ruleId));
+  const history = missingRuleIds.length === 0 ? undefined : await readHistory();
+  const deletedRuleIds = missingRuleIds.filter((ruleId) => {
     const reviewedVersion = hubChains.get(ruleId)?.findLast(isReviewedVersion);
     // If a rule never existed on this branch, it's a draft from another branch and wasn't deleted.
     if (isRepository && reviewedVersion !== undefined)
@@ -160,7 +168,7 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
     } as const;
     if (nextVersion === undefined) {
       skippedRules.push({ ...skippedRule, state: 'retracted' });
-    } else if (mayOverride(ruleId, newestVersion)) {
+    } else if (await mayOverride(ruleId, newestVersion)) {
       entries.push(head === undefined ? nextVersion : { ...nextVersion, meta: { via: head.via } });
     } else if (item?.newerVersion === undefined) {
       // A checkout can be too old for the job even if Git shows no newer version.

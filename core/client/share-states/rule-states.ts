@@ -17,7 +17,7 @@ import type { EntryVersion } from '../outbox/entry-versions';
 import { findUnseen } from '../outbox/unseen-versions';
 import { loadLocalRules } from '../rules/rule-files';
 import type { HubFolder } from '../state/hub-folder';
-import { containsNewestVersion } from './committed-version';
+import { containsNewestVersion, dropRepeatedVersions } from './committed-version';
 import { removeRuleFormatting } from './plain-text';
 import type { ProjectItem, ItemFacts } from './project-item';
 import { type CommittedRule, readRuleHistory } from './rule-history';
@@ -25,10 +25,6 @@ import { isWithheldRule, locateRule, readRuleVersions, type RuleVersions } from 
 import { SharedTexts } from './shared-texts';
 import { isUnchanged, type ItemComparer, StateResolver } from './state-resolver';
 import { containsReformatted, isFromOwnFile, listThroughUndoneVersion } from './version-base';
-
-/** Drops each version that has the same text as the one before it. */
-const dropRepeatedVersions = (chain: readonly EntryVersion[]): EntryVersion[] =>
-  chain.filter(({ sha256 }, index) => sha256 !== chain[index - 1]?.sha256);
 
 /** Returns a commit with its rule in the form in which it was shared. */
 function toSharedForm(commit: CommittedRule, chain: readonly EntryVersion[]): CommittedRule {

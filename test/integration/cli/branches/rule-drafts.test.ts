@@ -35,7 +35,8 @@ describe('drafts of rules (needs Git)', () => {
     fs.renameSync(ada.file('rules/renamed.md'), ada.file('rules/moved.md'));
     fs.rmSync(ada.file('rules/deleted.md'));
     await output(ada, 'add', 'rule', 'added', 'To be added', '--share');
-    commit(ada);
+    // Git rounds a commit's time down, and clocks differ, so a commit may seem older than the shares before it.
+    commit({ dir: ada.dir, env: { ...ada.env, GIT_COMMITTER_DATE: new Date(Date.now() - 60_000).toISOString() } });
     await output(ada, 'share', '--changed');
   }
 
