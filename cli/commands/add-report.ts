@@ -2,6 +2,7 @@
 
 import path from 'node:path';
 import type { ProgramIo } from '../../core/base/program-io';
+import type { Catalog } from '../../core/client/catalog/catalog';
 import type { AddedItem, ChangeResult } from '../../core/client/operations/change';
 import type { EntryType } from '../../core/model/entry/entry';
 import { getDeclaredStage } from '../../core/model/entry/status';
@@ -12,18 +13,25 @@ import { reportSuperseded } from './share-report';
 
 /**
  * Says where the entry was written.
- * @param omitsId for a person who is about to be told the entry's number
+ * @param willShare if so, a person is about to be told the entry's number, and needs no ID
  */
-export function formatAddition(type: EntryType, addition: AddedItem, cwd: string, omitsId: boolean): string {
+export async function formatAddition(
+  type: EntryType,
+  addition: AddedItem,
+  willShare: boolean,
+  catalog: Catalog,
+  io: ProgramIo,
+): Promise<string> {
   const title = sanitizeTitle(addition.entry.title);
-  const file = path.relative(cwd, addition.file);
+  const file = path.relative(io.cwd, addition.file);
   if (addition.record !== undefined) {
-    const name = addition.record.label ?? type;
-    const place = sanitizeLine(`${name} in ${file}`);
+    const { label } = addition.record;
+    const showsLabel = label !== undefined && (!io.stdoutIsTty || (await catalog.isUsableLabel(label, addition.id)));
+    const place = sanitizeLine(`${showsLabel ? label : type} in ${file}`);
     return `Added ${place}: ${title}\n`;
   }
   const location = sanitizeLine(`${file}:${addition.line}`);
-  const name = omitsId ? title : `${title} (${addition.id})`;
+  const name = io.stdoutIsTty && willShare ? title : `${title} (${addition.id})`;
   return addition.added ? `Added ${type} to ${location}: ${name}\n` : `Already in ${location}: ${name}\n`;
 }
 

@@ -70,7 +70,7 @@ async function runAdd(
 
   const { result, prompter } = await writeEntry(input, checkout, options, io);
   const addition = requireAddedEntry(result);
-  if (!isJson) io.stdout(formatAddition(type, addition, io.cwd, io.stdoutIsTty && options.share === true));
+  if (!isJson) io.stdout(await formatAddition(type, addition, options.share === true, checkout.catalog, io));
   reportRecordChanges(addition, result, io);
   reportDocumentFacts(input, addition, options, io);
   await warnIfIgnored(paths, [addition.file], io);

@@ -16,6 +16,7 @@ import { chooseWording } from '../../core/model/entry/wording';
 import { describeVersionChange, type VersionChange } from '../../core/model/lifecycle/version-history';
 import { pickLifecycleFields } from '../../core/reading/view/entry-json';
 import type { EntryView } from '../../core/reading/view/entry-view';
+import { findUsableLabel } from '../common/command-names';
 import { IDENTIFIER_HELP } from '../common/entry-options';
 import { addCommand, type JsonFlag, printResult, sanitizeLine } from '../common/output';
 import { formatRow, getTerminalStyle } from '../common/terminal-style';
@@ -46,11 +47,16 @@ function formatChange(version: VersionChange, type: EntryType, io: ProgramIo): s
 }
 
 /** Shows an ADR's references by title, as `ctx show` does, because their IDs are only hashes that start with `h1-`. */
-async function nameReferences(version: VersionChange, entry: EntryView, catalog: Catalog): Promise<VersionChange> {
+async function nameReferences(
+  version: VersionChange,
+  entry: EntryView,
+  catalog: Catalog,
+  io: ProgramIo,
+): Promise<VersionChange> {
   const nameLine = async (line: string): Promise<string> => {
     if (!isDocument(entry) || !line.includes('(h1-')) return line;
     // An entry's first line is its title, and never a field.
-    const [named] = await catalog.resolveTitles([{ ...entry, content: `Title\n\n${line}` }]);
+    const [named] = await catalog.resolveTitles([{ ...entry, content: `Title\n\n${line}` }], io.stdoutIsTty);
     return named?.content.split('\n').at(-1) ?? line;
   };
   const nameLines = async (lines: readonly string[]): Promise<string[]> => [
@@ -90,12 +96,16 @@ async function runHistory(reference: string, options: JsonFlag, { io }: CommandC
   const style = getTerminalStyle(io);
   // The heading has a word of its own for an archived project.
   const state = io.stdoutIsTty ? getStateLabel({ ...fields, type: shown.type, archived: undefined }) : undefined;
-  const heading = [`${formatKindAndName(kind, fields)} from ${origin}`, state ?? fields.stage];
+  const label = io.stdoutIsTty ? await findUsableLabel(catalog, entry) : fields.label;
+  const heading = [
+    `${formatKindAndName(kind, { label, number: fields.number })} from ${origin}`,
+    state ?? fields.stage,
+  ];
   if (fields.archived === true) heading.push('archived');
   if (fields.held !== undefined) heading.push(HELD_LABELS[fields.held]);
   for (const credit of listCredits(fields)) heading.push(credit);
 
-  const versions = await Promise.all(history.versions.map((version) => nameReferences(version, entry, catalog)));
+  const versions = await Promise.all(history.versions.map((version) => nameReferences(version, entry, catalog, io)));
   const sections = [
     formatRow([[heading.join(' · '), 'dim']], style) + formatRow([[`  ${toPlainTitle(title)}`, 'bold']], style),
     versions.map((version) => formatChange(version, shown.type, io)).join(''),

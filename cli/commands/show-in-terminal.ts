@@ -29,7 +29,7 @@ import { isDocument, listCredits } from '../../core/model/entry/stage-notes';
 import { formatAuthor, toPlainTitle } from '../../core/model/entry/untrusted-text';
 import { parseRecordContent } from '../../core/model/fields/record-content';
 import { type EntryView, getEntryNumber } from '../../core/reading/view/entry-view';
-import { findCommandName, loadCommandNames } from '../common/command-names';
+import { findCommandName, findUsableLabel, loadCommandNames } from '../common/command-names';
 import { describeOmittedInShow } from '../common/flag-report';
 import { breakLines, toWrittenLines } from '../common/note-lines';
 import { sanitizeLine } from '../common/output';
@@ -110,13 +110,13 @@ function renderNotes({ notes, omitted }: EntryNotes, io: ProgramIo): string[] {
   return [...lines, ''];
 }
 
-function formatHeader(entry: EntryView, project: string): string {
+function formatHeader(entry: EntryView, label: string | undefined, project: string): string {
   const { kind, origin = project, client, date, state, section, tags } = entry;
   const number = getEntryNumber(entry);
   const [author, ...edits] =
     entry.superseded_by === undefined ? listCredits(entry, new Date()) : [formatAuthor(client ?? '')];
   return joinDetails([
-    `${formatKindAndName(kind, { label: entry.label, number })} from ${origin}`,
+    `${formatKindAndName(kind, { label, number })} from ${origin}`,
     author,
     date?.slice(0, 'YYYY-MM-DD'.length),
     ...edits,
@@ -234,8 +234,9 @@ export async function showInTerminal(
 ): Promise<void> {
   const style = getPageStyle(io);
   const { source, file, line, newer_version: newerVersion } = entry;
+  const label = await findUsableLabel(catalog, entry);
   const render = (version: EntryView, warnings: readonly string[]): string[] =>
-    renderVersion(version.content, formatHeader(version, catalog.project), warnings, style);
+    renderVersion(version.content, formatHeader(version, label, catalog.project), warnings, style);
 
   const number = getEntryNumber(entry) ?? newerVersion?.sequence;
   const commandName = getEntryNumber(entry) === undefined ? number : await findCommandName(catalog, entry);

@@ -4,12 +4,16 @@ import type { ProgramIo } from '../../core/base/program-io';
 import type { Catalog } from '../../core/client/catalog/catalog';
 import { type EntryView, getEntryNumber, getNewestSequence, getShortName } from '../../core/reading/view/entry-view';
 
+/** Returns a record's label, if that opens this record here. */
+export async function findUsableLabel(catalog: Catalog, entry: EntryView): Promise<string | undefined> {
+  if (entry.label === undefined || entry.superseded_by !== undefined) return undefined;
+  return (await catalog.getShortId(entry)) === getShortName(entry, catalog.project) ? entry.label : undefined;
+}
+
 /** Returns a record's name, if that opens this record here. Anything else goes by its number, or else its ID. */
 export async function findCommandName(catalog: Catalog, entry: EntryView): Promise<string> {
-  const numberOrId = String(getEntryNumber(entry) ?? entry.id);
-  if (entry.label === undefined || entry.superseded_by !== undefined) return numberOrId;
-  const name = getShortName(entry, catalog.project);
-  return (await catalog.getShortId(entry)) === name ? name : numberOrId;
+  if ((await findUsableLabel(catalog, entry)) !== undefined) return getShortName(entry, catalog.project);
+  return String(getEntryNumber(entry) ?? entry.id);
 }
 
 /**

@@ -14,10 +14,12 @@ import {
 import { isCorrectedAfterRetraction, type ProjectStates } from '../../../core/client/share-states/project-states';
 import { removeStaleWarning } from '../../../core/client/share-states/version-base';
 import { formatStaleSource, type StaleSource } from '../../../core/integrations/import/stale-source';
+import { isDerivedId, isRevisionId } from '../../../core/model/context-files/model';
 import { describeLeftOutSections, formatSectionAdvice } from '../../../core/model/context-files/section-notes';
 import type { PublishedEntry } from '../../../core/model/entry/entry';
 import { getEntryKind } from '../../../core/model/entry/entry-kind';
 import { formatEntryName } from '../../../core/model/entry/entry-name';
+import { getIdTime } from '../../../core/model/entry/entry-time';
 import { getShareNote } from '../../../core/model/entry/share-notes';
 import type { RevertedText } from '../../../core/model/entry/share-state';
 import { getFirstNumber, getItemArgument, isOwnRetraction } from '../../../core/model/entry/shared-versions';
@@ -30,7 +32,7 @@ import { toNewerVersionJson } from '../../../core/reading/view/entry-json';
 import { pluralize, sanitizeLine } from '../../common/output';
 import { formatUnmergedAnswers, formatWithdrawAnswer, looksAbandoned } from '../../common/unmerged-answers';
 
-/** The length of a shortened ID. Every command accepts an ID prefix of this length. */
+/** The length of a generated ID's prefix, which every command accepts. IDs that people choose often start alike. */
 const SHORT_ID_LENGTH = 13;
 const MAX_LISTED_ENTRIES = 10;
 
@@ -79,14 +81,16 @@ export const toEditRow = (
   },
 });
 
-/** Names an entry by its ADR label, its number, its ADR's path or the start of its ID, whichever it has first. */
+/** Names an entry by its ADR label, its number, its ADR's path or its ID, whichever it has first. */
 function formatRowName(entry: ListedEntry): string {
   const { id, content = '', versions = [], number = getFirstNumber(versions) } = entry;
   const name =
     entry.hasAmbiguousLabel === true
       ? formatEntryName({ number }, entry.record?.path)
       : formatEntryName({ label: parseRecordContent(content)?.label, number });
-  return name === '' ? id.slice(0, SHORT_ID_LENGTH) : name.padEnd(SHORT_ID_LENGTH);
+  if (name !== '') return name.padEnd(SHORT_ID_LENGTH);
+  const isGenerated = isDerivedId(id) || isRevisionId(id) || getIdTime(id) !== undefined;
+  return isGenerated ? id.slice(0, SHORT_ID_LENGTH) : id;
 }
 
 function formatEntryRow(entry: ListedEntry): string[] {

@@ -36,6 +36,7 @@ import type { Sqlite } from '../../machine/database/sqlite';
 import type { Env } from '../../machine/files/platform';
 import { findShortIds } from '../../machine/lookup/agent-ids';
 import { type LookupPolicy, type FoundEntry, lookUpEntries } from '../../machine/lookup/find-entry';
+import { isDerivedId } from '../../model/context-files/model';
 import { type StoredEntry, entryKey } from '../../model/entry/entry';
 import { ENTRY_TYPES, type EntryType } from '../../model/entry/entry-types';
 import { type Conversation, NO_CONVERSATION, type Note } from '../../model/entry/notes';
@@ -54,13 +55,7 @@ import type { Query } from '../../reading/search/query';
 import type { Hit } from '../../reading/search/rank';
 import { describeUnknownProject } from '../../reading/search/unknown-project';
 import type { EntryQuery, MixedQuery } from '../../reading/view/entry-query';
-import {
-  type EntryView,
-  type FileEntry,
-  getFirstVersionName,
-  getShortName,
-  type ReceivedView,
-} from '../../reading/view/entry-view';
+import { type EntryView, type FileEntry, getFirstVersionName, type ReceivedView } from '../../reading/view/entry-view';
 import { createProjectCache, hasNarrowSubscription } from '../cache/project-cache';
 import type { ProgressListener } from '../guides/indexed-guide';
 import { toFileEntry } from '../local-index/indexed-entry';
@@ -224,9 +219,9 @@ export class Catalog {
     return shortId;
   }
 
-  /** Whether a label such as `ADR-41` opens this project's entry with that number, when it is typed. */
-  isUsableLabel(label: string, number: number): Promise<boolean> {
-    const check = this.getRecordNames().opens({ project: this.project, label, numberOrId: number });
+  /** Whether a label such as `ADR-41` opens this project's entry with that number or ID, when it is typed. */
+  isUsableLabel(label: string, numberOrId: number | string): Promise<boolean> {
+    const check = this.getRecordNames().opens({ project: this.project, label, numberOrId });
     // An unreadable file must not fail a command that only wants a name, because the number works too.
     return check.catch(onHubError(() => false));
   }
@@ -267,18 +262,23 @@ export class Catalog {
 
   /**
    * Inserts a title before each resolvable reference. The result is for display only: never save or share it.
-   * @param usesNumbers also puts a shared entry's number in place of its ID, for a person to read
+   * @param usesNumbers also puts a shared entry's number in place of its ID, and leaves out a hash that names
+   *   nothing here, for a person to read
    */
   async resolveTitles<E extends EntryView>(entries: readonly E[], usesNumbers = false): Promise<E[]> {
     const titledEntries: E[] = [];
     for (const entry of entries) {
       const { content, origin = this.project } = entry;
-      const findEntry = await this.loadReferenced(findUntitledReferences(content), origin);
+      const references = findUntitledReferences(content);
+      const findEntry = await this.loadReferenced(references, origin);
+      const namedTargets = references
+        .flatMap((reference) => findEntry(reference) ?? [])
+        .filter((target) => isDocument(target) || (usesNumbers && target.number !== undefined));
+      const names = namedTargets.length === 0 ? [] : await this.listShortIds(namedTargets);
       const titledContent = insertReferenceTitles(content, (reference) => {
         const target = findEntry(reference);
-        if (target === undefined) return undefined;
-        const hasName = isDocument(target) || (usesNumbers && target.number !== undefined);
-        return { title: target.title, name: hasName ? getShortName(target, this.project) : undefined };
+        if (target === undefined) return usesNumbers && isDerivedId(reference.id) ? 'unavailable' : undefined;
+        return { title: target.title, name: names[namedTargets.indexOf(target)] };
       });
       titledEntries.push({ ...entry, content: titledContent });
     }

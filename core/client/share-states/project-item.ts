@@ -7,7 +7,9 @@ import { shellCommand } from '../../base/shell-quote';
 import type { DecisionRecord } from '../../documents/records/record';
 import type { EntryType } from '../../model/entry/entry';
 import type { NewerVersion, ShareState } from '../../model/entry/share-state';
+import { getItemArgument } from '../../model/entry/shared-versions';
 import { toSingleLine } from '../../model/entry/untrusted-text';
+import { WORDING } from '../../model/entry/wording';
 import type { DeclaredStage } from '../../model/fields/status';
 import { getTextAsShared } from '../../stored-forms/shares/legacy-text';
 import type { EntryVersion } from '../outbox/entry-versions';
@@ -127,7 +129,7 @@ export function describePrivate(item: PrivateFacts): string {
   const advice =
     item.isMirrored === true
       ? 'The mirror hides that once the change is merged.'
-      : `To erase that: ${shellCommand`ctx retract ${item.id}`}`;
+      : `To erase that: ${shellCommand`ctx retract ${getItemArgument(item, WORDING)}`}`;
   return `${fact}, but readers still have what was shared earlier. ${advice}`;
 }
 

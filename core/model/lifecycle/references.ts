@@ -163,11 +163,12 @@ export interface ReferenceTitle {
 
 /**
  * Adds titles to the references, for display only.
- * @param findTitle returns `undefined` for an entry that the reader may not see
+ * @param findTitle for an entry that the reader may not see, returns `undefined` to keep the reference, or `unavailable`
+ *   to say so in its place
  */
 export function insertReferenceTitles(
   content: string,
-  findTitle: (reference: EntryReference) => ReferenceTitle | undefined,
+  findTitle: (reference: EntryReference) => ReferenceTitle | 'unavailable' | undefined,
 ): string {
   const titlesByReference = new Map(
     findUntitledReferences(content).map((reference) => [formatReference(reference), findTitle(reference)]),
@@ -176,7 +177,9 @@ export function insertReferenceTitles(
 
   const addTitles = (text: string): string =>
     text.replaceAll(BARE_REFERENCE, (reference) => {
-      const { title, name } = titlesByReference.get(reference) ?? {};
+      const found = titlesByReference.get(reference);
+      if (found === 'unavailable') return UNAVAILABLE_ENTRY;
+      const { title, name } = found ?? {};
       if (title === undefined) return reference;
       return `${toSingleLine(title)} ${name === undefined ? reference : `(${name})`}`;
     });

@@ -68,6 +68,16 @@ story('the names that ctx prints, where two series of ADRs share numbers (needs 
     await checkName(bob, await bob.look('history', cards), 'Replaced by', 'Take wires');
   });
 
+  it('work in headings, and in what an ADR says that it replaces', async () => {
+    const wires = 'shop/pay/docs/adr/0003-wires.md';
+    for (const command of ['show', 'history'])
+      await checkName(bob, await bob.look(command, wires), 'from shop', 'Take wires');
+    assert.match(await bob.look('show', 'shop/ADR-4'), /^ADR-4 from shop/);
+
+    const cards = await bob.look('show', 'shop/pay/docs/adr/0002-cards.md');
+    await checkName(bob, cards, 'Status', 'Take wires');
+  });
+
   it('work for an edit that is listed, and then shared', async () => {
     const file = 'ship/docs/adr/0002-vans.md';
     fs.appendFileSync(path.join(ada.cwd, file), '\nElectric ones.\n');
@@ -90,6 +100,48 @@ story('the names that ctx prints, where two series of ADRs share numbers (needs 
     );
     const name = /its replacement: ctx share --id (\S+)/.exec(stdout + stderr)?.[1] ?? assert.fail(stdout + stderr);
     assert.equal(await findTitle(ada, name), 'Use drones');
+  });
+
+  it("don't include a new ADR's label that another has", async () => {
+    const add = (title: string) => ada.look('add', 'decision', title, '-m', 'Why not.', '--adr-folder', 'pay/docs/adr');
+    assert.match(await add('Take coins'), /^Added ADR-5 in pay/);
+    const output = await ada.look('add', 'decision', 'Use bikes', '-m', 'Quiet.', '--adr-folder', 'ship/docs/adr');
+    assert.match(output, /^Added decision in ship\/docs\/adr\/0005-use-bikes.md/);
+  });
+
+  it("don't include the hash of a replaced ADR that the reader lacks", async () => {
+    const replacement = ['Take notes', '-m', 'Lighter.', '--adr-folder', 'pay/docs/adr', '--replaces'];
+    await ada.print('add', 'decision', ...replacement, 'pay/docs/adr/0005-take-coins.md');
+    await ada.print('share', '--id', 'pay/docs/adr/0006-take-notes.md');
+    const page = await bob.look('show', 'shop/ADR-6');
+    assert.match(page, /Replaces: an unavailable entry/);
+    assert.doesNotMatch(page, /h1-/);
+  });
+
+  it('are whole IDs for unshared entries whose IDs start alike', async () => {
+    for (const region of ['eu', 'us'])
+      await ada.print(
+        'add',
+        'learning',
+        `Ship to ${region}`,
+        '-m',
+        'It takes a week.',
+        '--id',
+        `deploy-policy-${region}`,
+      );
+    const rows = await ada.look('share', '--type', 'learning', '--dry-run');
+    const name = /(\S+) +Ship to us/.exec(rows)?.[1] ?? assert.fail(rows);
+    assert.equal(await findTitle(ada, name), 'Ship to us');
+  });
+
+  it('are numbers in the advice about a shared ADR that became private', async () => {
+    const file = 'pay/docs/adr/0004-refunds.md';
+    fs.writeFileSync(path.join(ada.cwd, file), `---\nconfidential: true\n---\n${RECORDS[file]}`);
+    for (const args of [['status'], ['sync'], ['share', '--changed'], ['share', '--id', file]]) {
+      const { stdout } = await onTerminal(args, { cwd: ada.cwd, env: ada.env });
+      const number = /ctx\s+retract\s+(\d+)\s/.exec(stdout)?.[1] ?? assert.fail(stdout);
+      assert.equal(await findTitle(bob, number), 'Refund daily');
+    }
   });
 
   it("are numbers in an error's advice, and IDs in a pipe", async () => {

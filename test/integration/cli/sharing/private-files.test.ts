@@ -46,7 +46,7 @@ story('private files in a project without a mirror', () => {
     const lenses: Record<string, unknown> = {};
     for (const [id, share] of Object.entries(states)) {
       const { isExposed, explanation = '' } = share?.privacy ?? {};
-      lenses[id] = { isExposed, hasCommand: explanation.includes(`ctx retract ${id}`) };
+      lenses[id] = { isExposed, hasCommand: /ctx retract (?:\d+|rule:\S+)$/.test(explanation) };
     }
     return lenses;
   }
