@@ -19,7 +19,7 @@ const MIN_GAP_MS = 1_000;
 const TAKEOVER_MS = 5_000;
 /** A post that is under way is finished if it can be, so that a restart doesn't repeat it. */
 const CLOSE_GRACE_MS = 5_000;
-/** An election or the first indexing is no failure, unless it lasts this long. */
+/** An election or the first indexing counts as a failure only if it lasts this long. */
 const REPORT_AFTER_MS = 60_000;
 
 /** What this node knows about a chat besides its stored state. */

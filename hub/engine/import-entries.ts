@@ -29,7 +29,7 @@ export async function importEntries(
   entries: readonly StampedEntry[],
 ): Promise<readonly ImportOutcome[]> {
   const stamp = (entry: StampedEntry): AcceptedEntry => ({ ...entry, content: encodeJsonString(entry.content) });
-  // An import is no news for a chat. A chat that is added later starts after it, so the entries then stay as they are.
+  // A chat doesn't get what is imported. A chat that is added later starts after it, so the entries then stay as they are.
   const versions = listChats(log.engine.clients.table).length === 0 ? entries : entries.map(addResentMark);
   const results = await storeVersions(log.engine, await admitVersions(log, versions, { stamp }));
   return results.map((result) =>

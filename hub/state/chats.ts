@@ -55,7 +55,8 @@ export const TITLES_PREFIX = 'chat-titles ';
 
 export const toChatKey = (name: string): string => CHAT_PREFIX + name;
 
-const isChatItem = ({ key }: SharedItem): boolean => key.startsWith(CHAT_PREFIX) || key.startsWith(TITLES_PREFIX);
+export const isChatItem = ({ key }: SharedItem): boolean =>
+  key.startsWith(CHAT_PREFIX) || key.startsWith(TITLES_PREFIX);
 
 export const parseChat = (value: unknown): Chat | undefined => chatSchema.safeParse(value).data;
 

@@ -9,12 +9,13 @@ import { nodeDisk } from '../../data-dir/disk';
 import { SHARED_ITEMS } from '../../data-dir/shared-items-file';
 import { executeCommand, type LogEngine } from '../../engine/log-engine';
 import { putSharedItem } from '../../engine/shared-store';
+import { isChatItem } from '../../state/chats';
 import { mergeSharedItems, type SharedItem } from '../../state/shared-items';
 import { loadOnce } from './load-once';
 
-/** Matches the keys of the items that are worth saving. The others are of no use after a restart. */
-const LASTING_KEY = /^(?:mirror|organization|hold|chat|chat-titles) /;
-const isLasting = ({ key }: SharedItem): boolean => LASTING_KEY.test(key);
+const LASTING_KEY = /^(?:mirror|organization|hold) /;
+/** Whether an item is worth saving. The others are of no use after a restart. */
+const isLasting = (item: SharedItem): boolean => LASTING_KEY.test(item.key) || isChatItem(item);
 
 export class SharedState {
   isLoaded = false;
