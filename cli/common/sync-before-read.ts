@@ -140,7 +140,7 @@ export async function syncOrWarn(localPaths: ProjectPaths, io: Io, options: Sync
   if (await isSyncedByAnotherProcess(paths, io.env, connection)) return promote();
 
   const backoffFile = getBackoffPath(io.env, connection);
-  // With the wait setting, a timeout holds only for the rest of its command.
+  // A user who has set the wait wants the hub to be asked, even if it has just timed out.
   if (readWaitSetting(io.env) !== undefined) await fsp.rm(backoffFile, { force: true }).catch(() => undefined);
   let failure = isBackingOff(io.env, connection) ? SKIPPED_NOTICE : undefined;
   if (failure === undefined) {

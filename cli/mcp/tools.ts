@@ -249,7 +249,8 @@ async function runAddTool(
   const ignoreWarning = await findIgnoredFiles(checkout.paths, [file]);
   const warning = ignoreWarning === undefined ? '' : ` ${ignoreWarning.problem}. Tell the user.`;
   const similarText = replaces.length > 0 ? '' : await describeSimilarEntries(addedEntry, checkout);
-  const name = record?.label ?? id;
+  const label = record?.label;
+  const name = label !== undefined && (await checkout.catalog.isUsableLabel(label, id)) ? label : id;
   const savedMessage = `Written to ${file}:${line} as ${name}.${remarks.join('')}${warning}${similarText}`;
   if (!args.share) return `${savedMessage} Not shared with other projects.${result.steps.map(describeUnsent).join('')}`;
 

@@ -38,7 +38,8 @@ function toSavedShare(item: ProjectItem): SavedShare {
     state,
     sha256: sha256Hex(content),
     ...describeVersions(versions),
-    label: versions.length === 0 ? undefined : describeRecord({ type, content })?.label,
+    label:
+      versions.length === 0 || item.hasAmbiguousLabel === true ? undefined : describeRecord({ type, content })?.label,
     newerVersion: newerVersion && version,
     rejection,
     ...(isPrivate(item) && { privacy: { isExposed: isExposed(item), explanation: describePrivate(item) } }),

@@ -30,7 +30,7 @@ const UNSENT_TEXTS: Readonly<Partial<Record<ShareState, string>>> = {
 function describePrivateRecord({ entry }: ProjectRecord): string {
   if (entry.source === 'record' || entry.share_state === 'retracted') return 'Private';
   if (entry.mirrored === true) return 'Private · readers have it until this is merged';
-  return `Private · readers have it until you run: ${shellCommand`ctx retract ${entry.id}`}`;
+  return `Private · readers have it until you run: ${shellCommand`ctx retract ${entry.number ?? entry.id}`}`;
 }
 
 /** @param shared the record as other projects get it */

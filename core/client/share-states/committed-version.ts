@@ -4,7 +4,7 @@ import type { CommittedText } from '../history/entry-history';
 import type { EntryVersion } from '../outbox/entry-versions';
 
 /** Drops each version that has the same text as the one before it. */
-export const dropRepeatedVersions = (chain: readonly EntryVersion[]): EntryVersion[] =>
+const dropRepeatedVersions = (chain: readonly EntryVersion[]): EntryVersion[] =>
   chain.filter(({ sha256 }, index) => sha256 !== chain[index - 1]?.sha256);
 
 /**
@@ -17,10 +17,13 @@ export function containsNewestVersion(
   chain: readonly EntryVersion[],
 ): boolean {
   const hashes = commits.map(({ sha256 }) => sha256);
-  const [newestHash = '', previousHash = '', ...olderHashes] = chain.map(({ sha256 }) => sha256).toReversed();
+  const [newestHash = '', ...olderHashes] = dropRepeatedVersions(chain)
+    .map(({ sha256 }) => sha256)
+    .toReversed();
   if (!hashes.includes(newestHash)) return false;
   // Say the versions are A, B and A again. A branch that has committed only A and then B has the newest text too, but
-  // not the revert. It has the revert only if it committed A after B.
-  const isRevert = olderHashes.includes(newestHash) && hashes.includes(previousHash);
-  return !isRevert || hashes.indexOf(newestHash) < hashes.lastIndexOf(previousHash);
+  // not the revert. It has the revert only if it committed A after B, and after any other undone text that it has.
+  const undoneHashes = olderHashes.slice(0, Math.max(0, olderHashes.indexOf(newestHash)));
+  const newestIndex = hashes.indexOf(newestHash);
+  return undoneHashes.every((hash) => !hashes.includes(hash) || newestIndex < hashes.lastIndexOf(hash));
 }

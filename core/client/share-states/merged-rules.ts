@@ -6,6 +6,7 @@
 
 import { lazy } from '../../base/lazy';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
+import { findFetchCommand } from '../../machine/git/missing-history';
 import type { PublishedEntry, StoredEntry } from '../../model/entry/entry';
 import { groupRuleVersions } from '../../model/entry/rule-id';
 import type { Salts } from '../../model/entry/salts';
@@ -23,7 +24,7 @@ import type { HubFolder } from '../state/hub-folder';
 import { openProjectSession } from '../transport/address-failover';
 import { type HubSession, withSession } from '../transport/hub-session';
 import { planAdoption } from './adoption-changes';
-import { containsNewestVersion, dropRepeatedVersions } from './committed-version';
+import { containsNewestVersion } from './committed-version';
 import { describePrivateItems, type ProjectItem } from './project-item';
 import type { ProjectStates } from './project-states';
 import { readRuleHistory } from './rule-history';
@@ -99,22 +100,25 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
 
   const readHistory = lazy(() => readRuleHistory({ root, folders, ruleIds: new Set(hubChains.keys()) }, ['HEAD']));
 
-  const hasHadVersionInEffect = async (ruleId: string): Promise<boolean> => {
-    const draftIds = new Set(hubChains.get(ruleId)?.flatMap(({ id, meta }) => (meta?.draft === undefined ? [] : id)));
-    const chain = chains.get(ruleId)?.filter(({ id }) => !draftIds.has(id)) ?? [];
-    return containsNewestVersion((await readHistory())?.get(ruleId) ?? [], dropRepeatedVersions(chain));
+  const lacksHistory = lazy(async () => (await findFetchCommand(root)) !== undefined);
+
+  const hasHadVersion = async (ruleId: string, version: StoredEntry): Promise<boolean> => {
+    const chain = chains.get(ruleId) ?? [];
+    const versionsSoFar = chain.slice(0, chain.findIndex(({ id }) => id === version.id) + 1);
+    return containsNewestVersion((await readHistory())?.get(ruleId) ?? [], versionsSoFar);
   };
 
   // Whether this checkout may replace the hub's newest version of a rule.
   const mayOverride = async (ruleId: string, newestVersion: StoredEntry | undefined): Promise<boolean> => {
     if (isRepository) return !isOutdated;
     if (newestVersion === undefined || editedRuleIds.has(ruleId)) return true;
-    // A teammate may have shared a correction that this user's clone doesn't have yet.
-    const isCheckoutNewer =
-      newestVersion.client === connection.client ||
-      Date.parse(newestVersion.received_at) < (head?.timeSeconds ?? 0) * 1000 ||
-      (await hasHadVersionInEffect(ruleId));
-    return !isOutdated && isCheckoutNewer;
+    if (isOutdated) return false;
+    if (newestVersion.client === connection.client || (await hasHadVersion(ruleId, newestVersion))) return true;
+    // A teammate may have shared a correction that this user's clone doesn't have yet. A later commit of other files
+    // doesn't make the text from before that correction any newer.
+    const hasOlderText = items.some(({ id, state }) => id === ruleId && state === 'behind');
+    if (hasOlderText && !(await lacksHistory())) return false;
+    return Date.parse(newestVersion.received_at) < (head?.timeSeconds ?? 0) * 1000;
   };
 
   // While a rule file is invalid, a missing rule may only be unreadable.

@@ -17,7 +17,7 @@ import type { EntryVersion } from '../outbox/entry-versions';
 import { findUnseen } from '../outbox/unseen-versions';
 import { loadLocalRules } from '../rules/rule-files';
 import type { HubFolder } from '../state/hub-folder';
-import { containsNewestVersion, dropRepeatedVersions } from './committed-version';
+import { containsNewestVersion } from './committed-version';
 import { removeRuleFormatting } from './plain-text';
 import type { ProjectItem, ItemFacts } from './project-item';
 import { type CommittedRule, readRuleHistory } from './rule-history';
@@ -54,12 +54,11 @@ async function isRuleBasedOnNewest(
   if (branchCommits === undefined) return newest?.entry !== undefined || isEdit;
 
   // Has this branch had the newest version, exactly or reformatted?
-  const hasHadLastOf = (chain: readonly EntryVersion[]): boolean =>
-    containsNewestVersion(branchCommits, dropRepeatedVersions(chain));
+  const hasHadLastOf = (chain: readonly EntryVersion[]): boolean => containsNewestVersion(branchCommits, chain);
   if (hasHadLastOf(versions)) return true;
   const sharedTexts = await SharedTexts.load(folder, versions);
   const newestText = newest && sharedTexts.getContent(newest);
-  if (containsReformatted(branchCommits, dropRepeatedVersions(versions), newestText, removeRuleFormatting)) return true;
+  if (containsReformatted(branchCommits, versions, newestText, removeRuleFormatting)) return true;
 
   // If not, only a version that this folder shared from its own file can be the base.
   if (newest?.entry === undefined || !isFromOwnFile(newest)) return false;

@@ -1176,7 +1176,7 @@ export const mutants = [
     name: 'lets a branch from before a revert undo it',
     tests: ['test/integration/cli/sharing/outdated-versions.test.ts'],
     grep: 'a revert is shared',
-    edits: [['containsNewestVersion', 'return !isRevert ||', 'return true ||']],
+    edits: [['containsNewestVersion', '!hashes.includes(hash) ||', 'true ||']],
   },
   {
     name: 'lets publish --merged on an old branch undo a correction',

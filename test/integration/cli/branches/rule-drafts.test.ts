@@ -78,6 +78,53 @@ describe('drafts of rules (needs Git)', () => {
     assert.deepEqual(await readPinnedNames(), ['deleted', 'edited', 'renamed']);
   });
 
+  describe('"ctx share --merged" in a clone that has not fetched', () => {
+    /** Commits a new pattern on the default branch, and shares it. */
+    async function shareEdit(project: CliProject, from: string, to: string): Promise<void> {
+      edit(project, 'rules/edited.md', from, to);
+      commit(project);
+      await output(project, 'share', '--changed');
+    }
+
+    async function assertKept(ada: CliProject, pattern: RegExp): Promise<void> {
+      assert.match(await readPinned(), pattern);
+      await output(ada, 'share', '--merged');
+      assert.match(await readPinned(), pattern);
+    }
+
+    it("keeps a teammate's correction, even after an unrelated commit", async () => {
+      const { ada, bob } = await setUp();
+      git(ada, 'switch', '-q', 'main');
+      git(bob, 'pull', '-q');
+      await shareEdit(bob, 'edited_x', 'penguin');
+      const env = { ...ada.env, GIT_COMMITTER_DATE: new Date(Date.now() + 60_000).toISOString() };
+      git({ dir: ada.dir, env }, 'commit', '-qm', 'unrelated', '--allow-empty');
+      await assertKept(ada, /penguin/);
+    });
+
+    it("keeps a teammate's revert of a merged draft", async () => {
+      const { ada, bob } = await setUp();
+      await shareEdit(ada, 'edited_x', 'walrus');
+      git(ada, 'push', '-q', 'origin', 'try:main');
+      git(bob, 'pull', '-q');
+      edit(bob, 'rules/edited.md', 'walrus', 'edited_x');
+      commit(bob);
+      await output(bob, 'share', '--id', 'rule:edited', '--replace');
+      await assertKept(ada, /edited_x/);
+    });
+
+    it("keeps a teammate's revert of two edits, of which it has one", async () => {
+      const { ada, bob } = await setUp();
+      git(ada, 'switch', '-q', 'main');
+      await shareEdit(ada, 'edited_x', 'walrus');
+      git(ada, 'push', '-q');
+      git(bob, 'pull', '-q');
+      await shareEdit(bob, 'walrus', 'penguin');
+      await shareEdit(bob, 'penguin', 'edited_x');
+      await assertKept(ada, /edited_x/);
+    });
+  });
+
   it('can be withdrawn or accepted', async () => {
     const { ada } = await setUp();
     await changeRules(ada);
