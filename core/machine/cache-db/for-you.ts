@@ -1,6 +1,5 @@
 /** Decides what is "For you". A client runs this on its cache, and the hub on its index, so that they agree. */
 
-import { groupBy } from '../../base/group-by';
 import { getOldestMentionTime, isDone } from '../../model/entry/done-mentions';
 import { getPersonName } from '../../model/entry/entry';
 import { type EntryNotes, isNoteBy, keepNewestNotes, type Note } from '../../model/entry/notes';
@@ -12,7 +11,7 @@ import type { Sqlite } from '../database/sqlite';
 import type { EntryReader, FlagAnswer } from './entry-reader';
 import { selectProposedSequences } from './feed-queries';
 import { hasFlags } from './flag-queries';
-import { type NamedPlace, selectMentions } from './mention-table';
+import { selectMentions } from './mention-table';
 import { selectFlaggedBy } from './note-table';
 import { hasRepliesAfter, ReplyQueries, type ReplyRange } from './reply-queries';
 
@@ -123,13 +122,13 @@ class ForYouScan {
       (place) => query.listsClosed === true || !isDone(place, recipient.done),
     );
     // Grouping them by entry would load every entry, also those beyond the limit.
-    const placesByOrigin = groupBy(places, ({ origin }) => origin);
+    const names = new Map(places.map(({ sequence, name }) => [sequence, name]));
     const candidates = places.map(({ origin, versionId }) => ({ origin, id: versionId }));
 
     const mentioned: MentionedEntry[] = [];
     for (const versions of this.scanEntries(candidates)) {
       if (mentioned.length === query.limit) break;
-      const mentions = this.listMentions(versions, placesByOrigin.get(versions[0].origin) ?? []);
+      const mentions = this.listMentions(versions, names);
       const entry = mentions.length === 0 ? undefined : this.describeIfSelected(versions);
       if (entry !== undefined) mentioned.push({ entry, mentions });
     }
@@ -202,17 +201,17 @@ class ForYouScan {
     return this.entries.describeNewest([versions]).find(this.query.isSelected);
   }
 
-  /** @param places may include those of other entries */
-  private listMentions(versions: Versions, places: readonly NamedPlace[]): Mention[] {
+  /** @param names the name by which a version or note of any entry mentions the user, by its position in the log */
+  private listMentions(versions: Versions, names: ReadonlyMap<number, string>): Mention[] {
     const { recipient } = this;
-    const names = new Map(places.map(({ sequence, name }) => [sequence, name]));
     const flagNotes = this.entries.listNotes(versions[0]);
     const mentions: Mention[] = [];
 
     const textMention = findTextMention(this.entries.shared.lifecycles.describe(versions), names);
     if (textMention !== undefined && textMention.at >= this.oldestTime) mentions.push(textMention);
 
-    for (const note of [...flagNotes, ...this.replyQueries.listAt(versions, [...names.keys()])]) {
+    const replies = this.replyQueries.listAt(versions, (sequence) => names.has(sequence));
+    for (const note of [...flagNotes, ...replies]) {
       const name = names.get(note.sequence);
       if (name !== undefined) mentions.push({ sequence: note.sequence, at: note.at, name, client: note.client, note });
     }

@@ -24,7 +24,7 @@ export interface MentionPlace {
   readonly at: string;
 }
 
-export type NamedPlace = MentionPlace & { readonly name: string };
+type NamedPlace = MentionPlace & { readonly name: string };
 
 const toPlace = (row: SqlRow): MentionPlace => ({
   sequence: Number(row['sequence']),

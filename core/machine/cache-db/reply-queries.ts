@@ -68,13 +68,11 @@ export class ReplyQueries {
     return newest && { count, newest };
   }
 
-  /** Lists those of an entry's replies that are at these positions, oldest first. */
-  listAt(versions: Versions, sequences: readonly number[]): Note[] {
-    return this.select(
-      `${ON_ENTRY} and sequence ${IN_LIST}`,
-      ...this.toEntryValues(versions),
-      JSON.stringify(sequences),
-    );
+  /** Lists those of an entry's replies whose position is selected, oldest first. */
+  listAt(versions: Versions, isSelected: (sequence: number) => boolean): Note[] {
+    const rows = this.sql.all(`select sequence from replies where ${ON_ENTRY}`, ...this.toEntryValues(versions));
+    const sequences = rows.map((row) => Number(row['sequence'])).filter(isSelected);
+    return sequences.length === 0 ? [] : this.select(`sequence ${IN_LIST}`, JSON.stringify(sequences));
   }
 
   /** Returns the position of a user's last reply on an entry, or 0. */
