@@ -5,6 +5,7 @@ import { groupBy } from '../../base/group-by';
 import { selectRecordChains } from '../../machine/cache-db/record-queries';
 import { lookUpEntries } from '../../machine/lookup/find-entry';
 import { isDraft } from '../../model/lifecycle/lifecycle';
+import { isRemoval } from '../../model/lifecycle/verdicts';
 import { describeRecord, getEntryNumber } from '../../reading/view/entry-view';
 import type { CatalogSource } from './catalog-source';
 import { toEntrySource } from './lookup-source';
@@ -20,20 +21,30 @@ interface LabeledRecord {
   readonly label: string;
   /** The numbers and IDs that are known to be this record's. */
   readonly keys: readonly (number | string | undefined)[];
+  /** A lookup prefers a file, and then a record that is in effect on the hub. */
+  readonly place: 'file' | 'hub' | 'other';
 }
 
-type PlainLabels = ReadonlyMap<string, LabeledRecord['keys']>;
+/** The keys of the record that each label opens. A label that is known to be ambiguous has none. */
+type KnownLabels = ReadonlyMap<string, LabeledRecord['keys']>;
+
+function isAmbiguous(namesakes: readonly LabeledRecord[]): boolean {
+  const preferredPlace = namesakes.some(({ place }) => place === 'file') ? 'file' : 'hub';
+  return namesakes.filter(({ place }) => place === preferredPlace).length > 1;
+}
 
 export class RecordNames {
   /** Each lookup reads all of a project's records, so a list looks up only the labels that may mean something else. */
-  private readonly plainLabelsByProject = new Map<string, Promise<PlainLabels>>();
+  private readonly knownLabelsByProject = new Map<string, Promise<KnownLabels>>();
 
   constructor(private readonly source: CatalogSource) {}
 
   async opens({ project, label, numberOrId }: NamedRecord): Promise<boolean> {
-    const plainLabels = this.plainLabelsByProject.get(project) ?? this.listPlainLabels(project);
-    this.plainLabelsByProject.set(project, plainLabels);
-    if ((await plainLabels).get(label)?.includes(numberOrId) === true) return true;
+    const knownLabels = this.knownLabelsByProject.get(project) ?? this.listKnownLabels(project);
+    this.knownLabelsByProject.set(project, knownLabels);
+    const keys = (await knownLabels).get(label);
+    if (keys?.length === 0) return false;
+    if (keys?.includes(numberOrId) === true) return true;
 
     const lookup = lookUpEntries(toEntrySource(this.source), [this.toName(project, label)], {});
     const [found] = await lookup.catch(onHubError(() => []));
@@ -45,12 +56,19 @@ export class RecordNames {
   }
 
   /**
-   * Lists the labels that only one of a project's records has, and that aren't an entry's ID or a rule's name too.
-   * @returns that record's keys, by its label
+   * Lists the ambiguous labels, and those that only one of a project's records has, and that aren't an entry's ID or a
+   * rule's name too.
    */
-  private async listPlainLabels(project: string): Promise<PlainLabels> {
-    const groups = groupBy(await this.listLabeledRecords(project), ({ label }) => label);
-    const records = [...groups.values()].filter((group) => group.length === 1).flat();
+  private async listKnownLabels(project: string): Promise<KnownLabels> {
+    const groups = [...groupBy(await this.listLabeledRecords(project), ({ label }) => label).values()];
+    const ambiguousRecords = groups
+      .filter(isAmbiguous)
+      .flat()
+      .map((record) => ({ ...record, keys: [] }));
+    const records = groups
+      .filter((group) => group.length === 1)
+      .flat()
+      .filter(({ place }) => place !== 'other');
 
     const withoutRecords = { ...toEntrySource(this.source), loadRecords: () => Promise.resolve([]) };
     const names = records.map(({ label }) => this.toName(project, label));
@@ -58,7 +76,7 @@ export class RecordNames {
       onHubError(() => undefined),
     );
     const plainRecords = others === undefined ? [] : records.filter((_, index) => others[index] === undefined);
-    return new Map(plainRecords.map(({ label, keys }) => [label, keys]));
+    return new Map([...plainRecords, ...ambiguousRecords].map(({ label, keys }) => [label, keys]));
   }
 
   private listLabeledRecords(project: string): Promise<LabeledRecord[]> {
@@ -68,7 +86,7 @@ export class RecordNames {
         const { id, label } = entry;
         if (label === undefined) continue;
         const versions = [...(files.versions?.get(id) ?? []), ...(files.twins?.get(entry)?.versions ?? [])];
-        records.push({ label, keys: [id, ...versions.map(({ sequence }) => sequence)] });
+        records.push({ label, keys: [id, ...versions.map(({ sequence }) => sequence)], place: 'file' });
       }
 
       const isReceived = sql !== undefined && view.types.includes('decision');
@@ -77,7 +95,8 @@ export class RecordNames {
         const label = describeRecord(newest.entry)?.label;
         if (label === undefined || localSequences.has(newest.entry.sequence)) continue;
         // A draft may have expired or been withdrawn, so only a lookup can tell whether its label opens it.
-        records.push({ label, keys: isDraft(newest.entry) ? [] : versions.map(({ sequence }) => sequence) });
+        const place = isDraft(newest.entry) || isRemoval(newest.entry.content) ? 'other' : 'hub';
+        records.push({ label, keys: versions.map(({ sequence }) => sequence), place });
       }
       return records;
     });
