@@ -23,6 +23,7 @@ import { markToFlag, replacesFlag } from '../../model/sync/entry-flags';
 import type { SequencedMark } from '../../model/sync/validate-incoming';
 import { Database } from '../database/database';
 import type { Sqlite } from '../database/sqlite';
+import { sha256Hex } from '../files/sha256';
 import { hasMarkAfter, saveMarkPosition, selectFlags } from './flag-queries';
 import { addToIndex, indexNextBatch, type IndexOptions, removeFromIndex } from './index-writer';
 import {
@@ -58,6 +59,8 @@ export interface SyncProgress {
    * ignored once `cursor` is set.
    */
   readonly seeded?: Cursor | undefined;
+  /** The digest of what {@link EntryCache.replaceAll} has stored. */
+  readonly selection?: string | undefined;
   /** How many of the retractions in this database were also applied to the user's other files. */
   readonly swept?: number | undefined;
   /** The archived projects, as the hub last reported them. The log doesn't record them. */
@@ -462,16 +465,23 @@ export class EntryCache {
     });
   }
 
-  /** Replaces everything with a selection from the hub's log, in one step, so that no reader finds the cache empty. */
+  /**
+   * Replaces everything with a selection from the hub's log, in one step, so that no reader finds the cache empty. Most
+   * lines in the log don't change the selection, and then only the cursor moves.
+   */
   replaceAll({ entries, marks, cursor }: Omit<ReceivedBatch, 'afterSequence'>): Promise<void> {
+    const selection = sha256Hex(JSON.stringify([CACHE_SCHEMA.version, entries, marks]));
     return this.write((sql) => {
+      const progress = selectSyncProgress(sql);
+      if (progress?.selection === selection) return saveProgress(sql, { ...progress, cursor });
+
       sql.exec(CLEAR_STATEMENTS);
       insertEntries(sql, entries, this.options);
       for (const mark of marks) {
         applyMark(sql, mark);
         applyToNotes(sql, mark);
       }
-      saveProgress(sql, createProgress({ cursor }));
+      saveProgress(sql, createProgress({ cursor, selection }));
     });
   }
 

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { DAY_MS } from '../../../../core/base/units';
+import { createUnsubscribedCache } from '../../../../core/client/cache/project-cache';
 import { Catalog } from '../../../../core/client/catalog/catalog';
 import { loadUserFeed } from '../../../../core/client/catalog/user-feed';
 import { projectPaths } from '../../../../core/client/project/project-directory';
@@ -257,6 +258,24 @@ describe('For you', function () {
         assert.doesNotMatch((await user.run(...args)).stdout, /Entry for-/);
       assert.doesNotMatch(readExport(user), /walrus/);
     });
+
+  it('stores the unsubscribed entries again only if they have changed', async () => {
+    const user = await join(hub, 'uma', 'stall');
+    await user.print('connection', 'subscribe', 'task');
+    const { entries } = createUnsubscribedCache(user.env, await requireConnection(projectPaths(user.cwd), user.env));
+    await share(ada, 'for-uma', '@uma, is the stall open?');
+    await listOpen(user);
+    const first = await entries.progress();
+
+    await share(ada, 'not-for-uma', 'The stall is blue.');
+    assert.deepEqual(await listOpen(user), ['@uma, is the stall open?']);
+    const second = await entries.progress();
+    assert.notDeepEqual(second?.cursor, first?.cursor);
+    assert.equal(second?.epoch, first?.epoch);
+
+    await ada.print('reply', 'for-uma', '@uma, and on Sundays?');
+    assert.deepEqual(await listOpen(user), ['@uma, is the stall open?', '@uma, and on Sundays?']);
+  });
 
   it("has a project's flags and its teammates' proposals, whatever it subscribes to", async () => {
     const owner = await join(hub, 'pia', 'mill');
