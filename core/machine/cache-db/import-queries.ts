@@ -39,16 +39,24 @@ interface ImportedVersion {
 const isShort = ({ afterSequence, upToSequence }: ImportScope): boolean =>
   upToSequence - afterSequence <= MAX_UNINDEXED_RANGE;
 
+const IN_RANGE = 'sequence > ? and sequence <= ?';
+
+/** Only a rule can be both an arrival and imported, so the text of the other arrivals, which may be large, isn't read. */
+const FROM_SHORT_SCOPE = `from entries not indexed
+  where sequence in (select sequence from entries not indexed where ${IN_RANGE}
+    except select sequence ${fromIndex('arrivals')} and ${IN_RANGE} and id not glob 'rule:*')
+  and ${IMPORT_CONDITION}`;
+
 /** Builds the `from` and `where` clauses for the imported versions in a scope. Each test costs time for every entry. */
 function fromImports(scope: ImportScope) {
   const { afterSequence, upToSequence, types, receivedSince } = scope;
-  const clauses = [isShort(scope) ? `from entries not indexed where ${IMPORT_CONDITION}` : fromIndex('imports')];
-  const values: SqlValue[] = [];
+  const clauses = [isShort(scope) ? FROM_SHORT_SCOPE : fromIndex('imports')];
+  const values: SqlValue[] = isShort(scope) ? [afterSequence, upToSequence, afterSequence, upToSequence] : [];
   const addTest = (condition: string, ...testValues: readonly SqlValue[]): void => {
     clauses.push(condition);
     values.push(...testValues);
   };
-  addTest('sequence > ? and sequence <= ?', afterSequence, upToSequence);
+  addTest(IN_RANGE, afterSequence, upToSequence);
   if (ENTRY_TYPES.some((type) => !types.includes(type)))
     addTest('type in (select value from json_each(?))', JSON.stringify(types));
   if (receivedSince !== undefined) addTest(`${RECEIVED_TIME} >= ?`, receivedSince);

@@ -3,6 +3,7 @@ import path from 'node:path';
 import { getAt } from '../../../../../core/base/get-at';
 import { DAY_MS } from '../../../../../core/base/units';
 import { EntryCache } from '../../../../../core/machine/cache-db/entry-cache';
+import { IMPORT_CONDITION } from '../../../../../core/machine/cache-db/feed-conditions';
 import {
   scanArrivalPages,
   scanArrivals,
@@ -160,6 +161,19 @@ describe("the cache's partial indexes", () => {
       return [...scanArrivalPages({ ...sql, all }, WHOLE_LOG)].flat();
     });
     assert.deepEqual(sequences, listSequences(ENTRIES.filter((entry) => !isBacklog(entry))).reverse());
+  });
+
+  it('spare the feed a search for imports in the text of its news', () => {
+    const { sequence } = ENTRIES.find((entry) => !isBacklog(entry)) ?? assert.fail('no news');
+    const scope = { ...WHOLE_LOG, afterSequence: sequence - 1, upToSequence: sequence };
+    const sql = openSqlite(cache.file, true);
+    const all: Sqlite['all'] = (query, ...values) =>
+      sql.all(query.replace(IMPORT_CONDITION, `json(line || 'malformed')`), ...values);
+    try {
+      assert.deepEqual(selectBacklogs({ ...sql, all }, scope), []);
+    } finally {
+      sql.close();
+    }
   });
 
   it("keep their definitions, because an upgrade doesn't create them again", async () => {
