@@ -104,9 +104,8 @@ export class EntryReader {
     private readonly options: ReaderOptions = {},
   ) {
     const { canRead, checkout } = options;
-    const nowMs = Date.now();
-    this.shared = new CachedVersions(sql, { canRead, nowMs });
-    this.inCheckout = checkout === undefined ? this.shared : new CachedVersions(sql, { canRead, checkout, nowMs });
+    this.shared = new CachedVersions(sql, { canRead, nowMs: Date.now() });
+    this.inCheckout = checkout === undefined ? this.shared : this.shared.withCheckout(checkout);
   }
 
   /** @param ambiguousIds the IDs that several projects use */

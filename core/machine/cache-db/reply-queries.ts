@@ -43,14 +43,13 @@ export class ReplyQueries {
   ) {}
 
   count(versions: Versions): number {
+    const [{ origin, type }] = versions;
+    const [firstId = '', ...otherIds] = this.source.listIds(versions);
+    const countWhere = (condition: string, values: readonly SqlValue[]): number =>
+      Number(this.sql.all(`select count(*) n from replies where ${condition}`, ...values)[0]?.['n']);
+    if (versions.length > 1 || otherIds.length > 0) return countWhere(ON_ENTRY, this.toEntryValues(versions));
     // A feed counts for each of its entries, and most have one version. Passing lists would take twice as long.
-    const query = 'select type, count(*) n from replies where origin = ? and version_id = ? group by type';
-    let count = 0;
-    for (const id of new Set(this.source.listIds(versions))) {
-      const rows = this.sql.all(query, versions[0].origin, id);
-      for (const row of rows) if (versions.some(({ type }) => type === row['type'])) count += Number(row['n']);
-    }
-    return count;
+    return countWhere('origin = ? and version_id = ? and type = ?', [origin, firstId, type]);
   }
 
   listNewest(versions: Versions, limit: number): EntryNotes {
@@ -168,7 +167,7 @@ export class ReplyQueries {
 
   /** The IDs can include a first version that the reader lacks, which may be of a type that they can't read. */
   private toEntryValues(versions: Versions): SqlValue[] {
-    const readableTypes = versions.map(({ type }) => type);
+    const readableTypes = [...new Set(versions.map(({ type }) => type))];
     return [versions[0].origin, JSON.stringify(this.source.listIds(versions)), JSON.stringify(readableTypes)];
   }
 }

@@ -49,15 +49,20 @@ const toVersion = ({ entry, declaredStage }: CachedEntry): Version => ({
 export class CachedVersions implements VersionSource {
   readonly lifecycles: Lifecycles;
   private readonly mirroredByOrigin = new Map<string, boolean>();
-  private readonly rowsByKey = new Map<string, CachedEntry>();
-  private readonly versionsByKey = new Map<string, Versions | undefined>();
 
   /** @param sql undefined if the project has no cache */
   constructor(
     private readonly sql: Sqlite | undefined,
     private readonly options: SourceOptions = {},
+    private readonly rowsByKey = new Map<string, CachedEntry>(),
+    private readonly versionsByKey = new Map<string, Versions | undefined>(),
   ) {
     this.lifecycles = new Lifecycles(this, options.nowMs);
+  }
+
+  /** Creates a source in which a checkout's files take precedence. What either source has loaded, both have. */
+  withCheckout(checkout: CheckoutEntries): CachedVersions {
+    return new CachedVersions(this.sql, { ...this.options, checkout }, this.rowsByKey, this.versionsByKey);
   }
 
   findVersions(name: VersionName): Versions | undefined {

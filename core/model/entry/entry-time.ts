@@ -17,6 +17,9 @@ const MINUTE_MS = 60_000;
 const OFFSET_STEP_MS = 15 * MINUTE_MS;
 const MAX_OFFSET_MS = 14 * 60 * MINUTE_MS;
 
+/** Matches what `toISOString` returns. */
+const UTC_TIME = /^\d{4}-\d\d-\d\dT(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d\.\d{3}Z$/;
+
 /** Captures the first two groups of a UUIDv7, which together are its creation time. */
 const UUID_V7 = /^([\da-f]{8})-([\da-f]{4})-7[\da-f]{3}-[\da-f]{4}-[\da-f]{12}$/i;
 
@@ -66,6 +69,8 @@ type ReceivedTimes = Pick<StoredEntry, 'timestamp' | 'received_at'>;
  * entry, so that an incorrect clock can't keep an entry above newer ones.
  */
 export function getUtcTimestamp({ timestamp, received_at }: ReceivedTimes): string {
+  // Nearly all times have this form already, and converting them is a large part of loading an entry's versions.
+  if (UTC_TIME.test(timestamp) && UTC_TIME.test(received_at)) return timestamp < received_at ? timestamp : received_at;
   return new Date(Math.min(Date.parse(timestamp), Date.parse(received_at))).toISOString();
 }
 

@@ -1,5 +1,6 @@
 /** Lists an entry's versions with what each of them changed, for `ctx history` and the web UI. */
 
+import { lazy } from '../../base/lazy';
 import { type EntryType, getPersonName } from '../entry/entry';
 import { ACCEPT_TOOL, getEndingVerb, type RelatedEntry } from '../entry/stage';
 import { formatBranchSuffix } from '../entry/stage-notes';
@@ -133,7 +134,18 @@ function listChanges({ versions, fields }: Lifecycle): VersionChange[] {
     if (!isDraft(version) && findIntroducingVersion(versions, version) !== version) {
       return { ...header, change: classifyRepeat(versions, version), removed: [], added: [] };
     }
-    return { ...header, change: classifyEdit(version, base), ...compareLines(base.content, content) };
+    // A page lists only the last few of an entry's versions, and most other callers need no lines at all.
+    const getLines = lazy(() => compareLines(base.content, content));
+    return {
+      ...header,
+      change: classifyEdit(version, base),
+      get removed() {
+        return getLines().removed;
+      },
+      get added() {
+        return getLines().added;
+      },
+    };
   });
 }
 
