@@ -23,7 +23,7 @@ import type { Mention } from '../../core/model/lifecycle/audience';
 import type { HideNotice } from '../../core/model/protocol/responses';
 import { coalesce } from '../common/coalesce';
 import { toMessageText } from '../common/safe-text';
-import { throttle } from '../common/throttle';
+import { gather, throttle } from '../common/throttle';
 import { setContext } from '../common/vscode-helpers';
 import { computeFeedState, getCachedNotice, getOfflineReason, isSending } from '../project/connection-status';
 import type { Project } from '../project/project';
@@ -41,6 +41,8 @@ import { UnsharedSearch, type UnsharedServices } from './unshared-search';
 
 /** The minimum interval between page loads, because a sync can deliver thousands of entries in small batches. */
 const PAGE_THROTTLE_MS = 100;
+/** One change on the hub raises several events within this time, such as for the entry and for the project's cursor. */
+const EVENT_DELAY_MS = 50;
 /** Hidden projects persist between sessions. The rest of the filter doesn't. */
 const HIDDEN_PROJECTS_KEY = 'feed.hidden';
 
@@ -48,6 +50,8 @@ type FeedServices = ReadServices & UnsharedServices;
 
 interface ProjectFeed {
   readonly readTracker: ReadTracker;
+  /** Has the page and the read state loaded again, once for the events of one change. */
+  readonly reload: () => void;
   /** Has the project's page loaded again. Many calls in a row cause few loads. */
   readonly reloadPage: () => void;
   /** Resolves once the project's unread entries are known. */
@@ -89,7 +93,7 @@ export class FeedController {
     this.model.setFilter({ ...SHOW_ALL, hidden });
     projects.onFeedEvent(([project, event]) => {
       if (event.kind === 'gone') this.remove(project);
-      else this.reload(project);
+      else this.getFeed(project).reload();
     });
     view.onDidChangeQuery(() => this.reloadPages());
     projects.onDidChange((project) => {
@@ -248,12 +252,6 @@ export class FeedController {
     this.changeEmitter.dispose();
   }
 
-  private reload(project: Project): void {
-    const feed = this.getFeed(project);
-    feed.reloadPage();
-    feed.readTracker.reload();
-  }
-
   private reloadPages(): void {
     for (const feed of this.feeds.values()) feed.reloadPage();
   }
@@ -285,6 +283,10 @@ export class FeedController {
       if (this.hideNotices.get(project)?.length) pageThrottle.changed();
     };
     const readTracker = new ReadTracker(project, this.services, showReadState);
+    const events = gather(EVENT_DELAY_MS, () => {
+      pageThrottle.changed();
+      readTracker.reload();
+    });
 
     const loadIfNeeded = async (): Promise<void> => {
       if (!this.projectsWithUnreadLoaded.has(project)) await this.loadPage(project, knownArrivals);
@@ -296,11 +298,12 @@ export class FeedController {
     };
 
     const close = (): void => {
+      events.close();
       loader.close();
       pageThrottle.close();
       readTracker.close();
     };
-    return { readTracker, reloadPage: pageThrottle.changed, loadOnce, close };
+    return { readTracker, reload: events.changed, reloadPage: pageThrottle.changed, loadOnce, close };
   }
 
   private async loadPage(project: Project, knownArrivals: KnownArrivals): Promise<void> {

@@ -92,11 +92,14 @@ export interface ImportRow extends RowIdentity, FeedImport {
 export type FeedRow = EntryRow | ImportRow;
 
 /** An entry whose text isn't loaded. It has no row, but it is included in counts such as that of the unread entries. */
-export interface EntryStub {
-  /** Identifies the newest version, in all projects that use one hub. */
-  readonly key: string;
+interface CountedEntry {
   readonly source: SourceId;
   readonly entry: ArrivedEntry;
+}
+
+export interface EntryStub extends CountedEntry {
+  /** Identifies the newest version, in all projects that use one hub. */
+  readonly key: string;
 }
 
 /** The row that stands for the rest of a burst. See `feed-groups.ts`. */
@@ -124,7 +127,7 @@ interface PagedRows {
 }
 
 export interface UnreadGroup extends PagedRows {
-  /** Includes the entries that follow the rows, but not the held rows that were read. */
+  /** In no order. Includes the entries that follow the rows, but not the held rows that were read. */
   readonly unread: readonly ArrivedEntry[];
 }
 
@@ -195,7 +198,7 @@ function toRowArrival(row: FeedRow): Arrival {
 }
 
 /** Only a loaded entry has a row, and only a row has a `kind`. */
-const isLoaded = (item: EntryRow | EntryStub): item is EntryRow => 'kind' in item;
+const isLoaded = (item: EntryRow | CountedEntry): item is EntryRow => 'kind' in item;
 
 const isImport = (item: ReceivedView | FeedImport): item is FeedImport => 'count' in item;
 
@@ -242,8 +245,9 @@ export class FeedModel {
   private readonly importLimits = new Map<string, number>();
   private readonly groupLimits = new Map<string, number>();
   private readonly unreadTests = new Map<SourceId, (entry: ArrivedEntry) => boolean>();
-  private unreadEntries: readonly EntryStub[] | undefined;
-  private unloadedEntries: readonly EntryStub[] | undefined;
+  private countedUnread: readonly CountedEntry[] | undefined;
+  private sortedUnread: readonly EntryStub[] | undefined;
+  private unloadedEntries: readonly CountedEntry[] | undefined;
   private concernRows: readonly EntryRow[] | undefined;
   private scanLimit = SCAN_PAGE_SIZE;
   private currentFilter = SHOW_ALL;
@@ -279,7 +283,7 @@ export class FeedModel {
   get unreadGroup(): UnreadGroup {
     const loaded = this.listEntryRows().filter((row) => this.isUnderUnread(row));
     const rows = loaded.slice(0, this.getGroupLimit(UNREAD_GROUP)).map((row) => ({ ...row, namesProject: true }));
-    const unread = this.listOtherUnread()
+    const unread = this.listCountedUnread()
       .filter(({ entry }) => matchesFilter(this.filter, entry))
       .filter(({ source, entry }) => !this.hasArrivedSinceFreeze(source, entry));
     const isShown = this.createRowTest(rows);
@@ -450,29 +454,22 @@ export class FeedModel {
     this.frozen = { arrivals, lastSequences: this.lastSequences };
   }
 
-  /** Lists the unread entries, newest first, including those that are deferred, filtered out or on later pages. */
-  listUnread(): readonly EntryStub[] {
-    if (this.unreadEntries !== undefined) return this.unreadEntries;
-    const entries = this.listStubs((id, page) => page.unread.filter(this.getUnreadTest(id)));
-    entries.sort((a, b) => compareArrivals(toArrival(a.entry), toArrival(b.entry)));
-    this.unreadEntries = entries;
-    return entries;
-  }
-
   /** Creates a function that tells whether an entry is under "For you". */
-  createForYouTest(): (entry: EntryStub) => boolean {
+  createForYouTest(): (entry: CountedEntry) => boolean {
     return this.createRowTest(this.forYouRows);
   }
 
-  /** Lists the unread entries that aren't under "For you". */
+  /** Lists the entries that {@link countUnread} counts, newest first. */
   listOtherUnread(): readonly EntryStub[] {
-    const isForYou = this.createForYouTest();
-    return this.listUnread().filter((entry) => !isForYou(entry));
+    this.sortedUnread ??= this.listCountedUnread()
+      .map(({ source, entry }) => ({ key: `${this.getPage(source).hubId} ${entryKey(entry)}`, source, entry }))
+      .sort((a, b) => compareArrivals(toArrival(a.entry), toArrival(b.entry)));
+    return this.sortedUnread;
   }
 
-  /** Leaves out what is under "For you", which has its own count. */
+  /** Includes what is deferred, filtered out or on later pages, but not "For you", which has its own count. */
   countUnread(): number {
-    return this.listOtherUnread().length;
+    return this.listCountedUnread().length;
   }
 
   /** Keeps the rows that are under "Unread" there, so that reading them doesn't move them. */
@@ -490,17 +487,19 @@ export class FeedModel {
   /** @returns for each source, those of the versions that were unread in it */
   markRead(versions: readonly Pick<EntryName, 'origin' | 'id'>[]): ReadonlyMap<SourceId, readonly ArrivedEntry[]> {
     const keys = new Set(versions.map(entryKey));
+    // Most entries fail the test of the ID, which saves building thousands of keys.
+    const ids = new Set(versions.map(({ id }) => id));
+    const isNamed = (entry: ArrivedEntry): boolean => ids.has(entry.id) && keys.has(entryKey(entry));
     const marked = new Map<SourceId, readonly ArrivedEntry[]>();
     for (const [id, { page, mark, reader, mentioned }] of this.sources) {
       const isUnread = createUnreadTest(mark, reader);
       const loaded = page.items.filter((item): item is ReceivedView => !isImport(item));
-      const pageEntries = [...loaded, ...page.unloaded, ...page.unread];
+      const pageEntries = [...loaded, ...page.unloaded, ...page.unread].filter(isNamed);
       // Another project's task is never unread, but it may mention the user.
       const asking = mentioned.filter(({ entry, mentions }) =>
         mentions.some((mention) => mention.note === undefined && !isMentionRead(mention, entry, mark)),
       );
-      const candidates = [...pageEntries.filter(isUnread), ...asking.map(({ entry }) => entry)];
-      const matches = candidates.filter((entry) => keys.has(entryKey(entry)));
+      const matches = [...pageEntries.filter(isUnread), ...asking.map(({ entry }) => entry).filter(isNamed)];
       const entries = new Map(matches.map((entry) => [entryKey(entry), entry]));
       if (entries.size === 0) continue;
       const newMark = mergeReadMarks(mark, { beyond: [...entries.keys()] });
@@ -567,9 +566,19 @@ export class FeedModel {
   }
 
   /** Creates a function that tells whether an entry has one of these rows. */
-  private createRowTest(rows: readonly EntryRow[]): (entry: EntryStub) => boolean {
-    const keys = new Set(rows.map(({ source, entry }) => `${this.getPage(source).hubId} ${entryKey(entry)}`));
-    return ({ key }) => keys.has(key);
+  private createRowTest(rows: readonly EntryRow[]): (entry: CountedEntry) => boolean {
+    const rowsBySequence = groupBy(rows, ({ entry }) => entry.sequence);
+    const getHubId = ({ source }: CountedEntry): string => this.getPage(source).hubId;
+    return (item) => rowsBySequence.get(item.entry.sequence)?.some((row) => getHubId(row) === getHubId(item)) === true;
+  }
+
+  /** Each redraw needs these, and there may be thousands, so they are unsorted and have no keys. */
+  private listCountedUnread(): readonly CountedEntry[] {
+    if (this.countedUnread !== undefined) return this.countedUnread;
+    const isForYou = this.createForYouTest();
+    const unread = this.listDistinct((id, page) => page.unread.filter(this.getUnreadTest(id)));
+    this.countedUnread = unread.filter((entry) => !isForYou(entry));
+    return this.countedUnread;
   }
 
   private countShownRows(name: string): number {
@@ -596,7 +605,8 @@ export class FeedModel {
   }
 
   private forgetUnread(): void {
-    this.unreadEntries = undefined;
+    this.countedUnread = undefined;
+    this.sortedUnread = undefined;
     this.unloadedEntries = undefined;
     this.concernRows = undefined;
     this.unreadTests.clear();
@@ -654,25 +664,26 @@ export class FeedModel {
   }
 
   /** Collects the selected entries from all projects. An entry that several of them have received is listed once. */
-  private listStubs(select: (id: SourceId, page: FeedPage) => readonly ArrivedEntry[]): EntryStub[] {
-    const entriesByKey = new Map<string, EntryStub>();
-    for (const [source, { page }] of this.sources) {
-      for (const entry of select(source, page)) {
-        const key = `${page.hubId} ${entryKey(entry)}`;
-        entriesByKey.set(key, { key, source, entry });
+  private listDistinct(select: (id: SourceId, page: FeedPage) => readonly ArrivedEntry[]): CountedEntry[] {
+    const distinct: CountedEntry[] = [];
+    for (const hubSources of groupBy([...this.sources], ([, { page }]) => page.hubId).values()) {
+      const entriesBySequence = new Map<number, CountedEntry>();
+      for (const [source, { page }] of hubSources) {
+        for (const entry of select(source, page)) entriesBySequence.set(entry.sequence, { source, entry });
       }
+      for (const entry of entriesBySequence.values()) distinct.push(entry);
     }
-    return [...entriesByKey.values()];
+    return distinct;
   }
 
   private listUncountedDays(): string[] {
     return [...this.sources.values()].map(({ page }) => page.uncountedDay).filter((day) => day !== undefined);
   }
 
-  private listReadBatches(): Batch<EntryRow | EntryStub>[] {
+  private listReadBatches(): Batch<EntryRow | CountedEntry>[] {
     const { layout } = this;
     const rows = this.listEntryRows();
-    const getArrival = (item: EntryRow | EntryStub): Arrival =>
+    const getArrival = (item: EntryRow | CountedEntry): Arrival =>
       isLoaded(item) ? this.getArrival(item) : toArrival(item.entry);
     const readRows = rows.filter((row) => !this.isUnderUnread(row));
     const readStubs = this.listUnloaded(rows, ({ source, entry }) => !this.isUnreadRow(source, entry));
@@ -681,15 +692,14 @@ export class FeedModel {
   }
 
   /** Lists the selected ones of the entries that were only counted, unless they have a row elsewhere in the feed. */
-  private listUnloaded(rows: readonly EntryRow[], isSelected: (stub: EntryStub) => boolean): EntryStub[] {
-    const listedRows = [...rows, ...this.forYouRows];
-    const listedKeys = new Set(listedRows.map(({ entry }) => entryKey(entry)));
-    this.unloadedEntries ??= this.listStubs((_, page) => page.unloaded);
-    return this.unloadedEntries.filter((stub) => isSelected(stub) && !listedKeys.has(entryKey(stub.entry)));
+  private listUnloaded(rows: readonly EntryRow[], isSelected: (stub: CountedEntry) => boolean): CountedEntry[] {
+    const isListed = this.createRowTest([...rows, ...this.forYouRows]);
+    this.unloadedEntries ??= this.listDistinct((_, page) => page.unloaded);
+    return this.unloadedEntries.filter((stub) => isSelected(stub) && !isListed(stub));
   }
 
   /** Lists a batch's rows. If it has more entries, a row for those follows the last one. */
-  private placeRows(batch: Batch<EntryRow | EntryStub>): PlacedRow[] {
+  private placeRows(batch: Batch<EntryRow | CountedEntry>): PlacedRow[] {
     const { name, newest, items } = batch;
     const rows = items.filter(isLoaded).slice(0, getBatchLimit(this.layout, batch));
     const placedRows = rows.map((row): PlacedRow => ({

@@ -127,7 +127,9 @@ class FeedScan {
 
     // Skip over imported entries, so that an import takes no steps, however long it is.
     const upToSequence = selectLastArrival(sql, Math.min(end, this.lastSequence));
-    const afterSequence = Math.max(start, upToSequence - stepSize);
+    // A step starts at a multiple of its size, so that the earlier steps stay the same when the log grows.
+    const previousSequence = upToSequence - 1;
+    const afterSequence = Math.max(start, previousSequence - (previousSequence % stepSize));
     const types = kinds?.map(toEntryType) ?? ENTRY_TYPES;
     const range = { afterSequence, upToSequence, types, origin: project, excludedOrigins: excludedProjects };
     this.addArrivals(sql, source, range);
@@ -165,9 +167,10 @@ class FeedScan {
   /** Yields what the feed shows at each position, newest first. Loads only the versions that aren't known. */
   private *scanPlaces(sql: Sqlite, source: CachedVersions, range: FeedRange): Generator<PlacedEntries> {
     const { knownArrivals } = this.query;
-    for (const page of scanArrivalPages(sql, range)) {
+    for (const page of knownArrivals?.listPages(sql, range) ?? scanArrivalPages(sql, range)) {
       const unknownSequences = page.filter((sequence) => knownArrivals?.find(sequence) === undefined);
-      const rows = new Map(selectRows(sql, unknownSequences).map((row) => [row.entry.sequence, row]));
+      const unknownRows = unknownSequences.length === 0 ? [] : selectRows(sql, unknownSequences);
+      const rows = new Map(unknownRows.map((row) => [row.entry.sequence, row]));
       this.loadedCount += rows.size;
       for (const sequence of page) {
         const row = rows.get(sequence);

@@ -6,7 +6,9 @@
 import { selectSyncProgress } from '../../machine/cache-db/entry-cache';
 import {
   countVersionsUpTo,
+  type FeedRange,
   hasClaimAfter,
+  scanArrivalPages,
   selectEntryUpTo,
   selectSupersededSince,
 } from '../../machine/cache-db/feed-queries';
@@ -24,6 +26,11 @@ export interface PlacedEntries {
   readonly entries: readonly ArrivedEntry[];
 }
 
+interface ListedRange {
+  readonly upToSequence: number;
+  readonly pages: readonly (readonly number[])[];
+}
+
 const namesSuccessor = (version: Version): boolean =>
   getDeclaredStage(version) === 'obsolete' && findSuccessorReference(version.content) !== undefined;
 
@@ -33,6 +40,8 @@ const mayChangeByItself = (version: Version): boolean =>
 
 export class KnownArrivals {
   private readonly placedBySequence = new Map<number, PlacedEntries>();
+  /** By the rest of the range, so that a range whose end moves with the log takes its own place. */
+  private readonly listedRanges = new Map<string, ListedRange>();
   private epoch: string | undefined;
   private lastSequence = 0;
   private versionCount = 0;
@@ -48,12 +57,27 @@ export class KnownArrivals {
       epoch === this.epoch &&
       countVersionsUpTo(sql, this.lastSequence) === this.versionCount &&
       !hasClaimAfter(sql, this.lastSequence);
-    if (!isValid) this.placedBySequence.clear();
-    else for (const sequence of selectSupersededSince(sql, this.lastSequence)) this.placedBySequence.delete(sequence);
+    if (isValid) {
+      for (const sequence of selectSupersededSince(sql, this.lastSequence)) this.placedBySequence.delete(sequence);
+    } else {
+      this.placedBySequence.clear();
+      this.listedRanges.clear();
+    }
 
     this.epoch = epoch;
     this.lastSequence = selectEntryUpTo(sql, Number.MAX_SAFE_INTEGER)?.sequence ?? 0;
     this.versionCount = countVersionsUpTo(sql, this.lastSequence);
+  }
+
+  /** Like {@link scanArrivalPages}, for a range that ends within the log. Later versions can't change its result. */
+  listPages(sql: Sqlite, range: FeedRange): ListedRange['pages'] {
+    const { upToSequence, ...rest } = range;
+    const key = JSON.stringify(rest);
+    const listed = this.listedRanges.get(key);
+    if (listed?.upToSequence === upToSequence) return listed.pages;
+    const pages = [...scanArrivalPages(sql, range)];
+    this.listedRanges.set(key, { upToSequence, pages });
+    return pages;
   }
 
   find(sequence: number): PlacedEntries | undefined {

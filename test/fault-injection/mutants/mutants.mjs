@@ -788,7 +788,7 @@ export const mutants = [
   {
     name: 'feed: counts an entry as both for you and unread',
     tests: ['test/unit/extension/feed/feed-model.test.ts'],
-    edits: [['FeedModel.countUnread', 'listOtherUnread', 'listUnread']],
+    edits: [['FeedModel.listCountedUnread', '!isForYou(entry)', 'true']],
   },
   {
     name: 'feed: a row leaves Unread while the user reads it',

@@ -1,7 +1,7 @@
 /** Update throttling. */
 
 import assert from 'node:assert/strict';
-import { throttle } from '../../../../extension/common/throttle';
+import { gather, throttle } from '../../../../extension/common/throttle';
 import { until } from '../../../support/processes';
 
 describe('throttling', () => {
@@ -17,5 +17,16 @@ describe('throttling', () => {
     assert.equal(calls, 2, 'still throttled after the second call');
     await until('the late change fires', () => calls === 3);
     throttled.close();
+  });
+
+  it('gathers a burst into one call, and never loses a later change', async () => {
+    let calls = 0;
+    const gathered = gather(10, () => (calls += 1));
+    for (let count = 0; count < 100; count++) gathered.changed();
+    assert.equal(calls, 0);
+    await until('the burst fires', () => calls > 0);
+    assert.equal(calls, 1);
+    gathered.changed();
+    await until('the late change fires', () => calls === 2);
   });
 });

@@ -1,6 +1,7 @@
 /** The feed model: merging projects, unread state and deferred entries. `editor-feed.test.ts` tests the loading. */
 
 import assert from 'node:assert/strict';
+import { mock } from 'node:test';
 import type { ReceivedView } from '../../../../core/reading/view/entry-view';
 import { describeNews, findCaveat } from '../../../../extension/feed/feed-event';
 import { describeFilter, SHOW_ALL } from '../../../../extension/feed/feed-filter';
@@ -101,7 +102,7 @@ describe('feed model', () => {
     const model = createModel(...[1, 2, 3, 4, 5, 6].map((sequence) => entry(sequence)));
     const items = [7, 8, 9, 10, 11, 12].map((sequence) => entry(sequence));
     model.setReadState('b', NOTHING_READ);
-    const unloaded = [entry(6), entry(1, { id: 'other' })];
+    const unloaded = [entry(6), entry(13)];
     model.setPage('b', page(items, { unloaded, unread: [...items, ...unloaded] }));
     const describeGroup = () => {
       const { rows, restCount } = model.unreadGroup;
@@ -110,6 +111,25 @@ describe('feed model', () => {
     assert.deepEqual(describeGroup(), [10, 3]);
     model.addPage(UNREAD_GROUP);
     assert.deepEqual(describeGroup(), [12, 1]);
+  });
+
+  it('counts the unread entries without sorting them', () => {
+    const unread = Array.from({ length: 1_000 }, (_, index) => entry(1_000 - index));
+    const model = createModel();
+    model.setPage('a', page(unread.slice(0, 10), { unread, unloaded: unread.slice(10) }));
+    const parse = mock.method(Date, 'parse');
+    const counts = [model.countUnread(), model.unreadGroup.restCount, model.rows.length];
+    const parseCount = parse.mock.callCount();
+    parse.mock.restore();
+    assert.deepEqual(counts, [1_000, 990, 10]);
+    assert.ok(parseCount < 200, `${parseCount} times were parsed`);
+  });
+
+  it('counts the entries of two hubs that have the same number', () => {
+    const model = createModel(entry(1));
+    model.setReadState('b', NOTHING_READ);
+    model.setPage('b', page([], { hubId: 'other', unread: [entry(1)], lastSequence: 1 }));
+    assert.deepEqual([model.countUnread(), model.unreadGroup.restCount], [2, 1]);
   });
 
   it('lists everything unread first, newest first across projects, and folds a burst of read rows', () => {
@@ -124,10 +144,7 @@ describe('feed model', () => {
     model.addPage(burst.name);
     assert.match(describeGroups(model).join(), / 18 17 .* 8 \+4 busy$/);
     model.setFilter({ ...SHOW_ALL, projects: ['beta'] });
-    assert.deepEqual(
-      model.unreadGroup.unread.map(({ sequence }) => sequence),
-      [23, 1],
-    );
+    assert.deepEqual(new Set(model.unreadGroup.unread.map(({ sequence }) => sequence)), new Set([23, 1]));
   });
 
   it('keeps a row in place after it was read, here or in a terminal, until the rows are released', () => {
