@@ -337,6 +337,19 @@ export class Driver {
     await this.moveMouseAway();
   }
 
+  /**
+   * Expands a row until it shows a child. Retries if necessary, because VS Code folds a row again if it was expanded
+   * during a refresh of its parent.
+   */
+  async expandRow(title: string, child: string): Promise<void> {
+    const row = this.row(title);
+    const expand = async (): Promise<boolean> => {
+      if ((await row.getAttribute('aria-expanded')) === 'false') await this.clickRow(row);
+      return isIn(this.row(child), 'visible', PALETTE_TIMEOUT_MS);
+    };
+    await until(`"${title}" shows "${child}"`, expand, DEADLINE_MS);
+  }
+
   /** A feed row that a screen reader calls unread. */
   unreadRow(title: string): Locator {
     return this.page.locator('.sidebar .monaco-list-row[aria-label*=", unread"]', { hasText: title }).first();

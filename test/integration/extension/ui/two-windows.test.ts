@@ -19,11 +19,7 @@ import { openWorkbench, type Workbench } from '../support/workbench';
 const STEP_DEADLINE_MS = 300_000;
 
 /** Shows the task "Look at the hub", which another project's window folds into one row with its other tasks. */
-async function unfoldTask(window: Driver): Promise<void> {
-  const tasks = window.row('in other projects');
-  if ((await tasks.getAttribute('aria-expanded')) === 'false') await window.clickRow(tasks);
-  await window.row('Look at the hub').waitFor();
-}
+const unfoldTask = (window: Driver): Promise<void> => window.expandRow('in other projects', 'Look at the hub');
 
 story('two windows', function () {
   this.timeout(STEP_DEADLINE_MS);
@@ -150,8 +146,7 @@ story('two windows', function () {
     assert.equal(await beta.row('in other projects').count(), 0);
     await beta.screenshot('06-held');
     await beta.clickViewAction('Feed', 'Show New Entries');
-    await beta.clickRow('1 task in other projects');
-    await beta.row('Look at the hub').waitFor();
+    await beta.expandRow('1 task in other projects', 'Look at the hub');
     assert.match(textOf('alpha', 'TASKS.md'), /Look at the hub #priority:high/);
     const hub = readHub(bench.home);
     assert.equal(hub?.port, killed.port);
