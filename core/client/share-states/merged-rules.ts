@@ -6,7 +6,7 @@
 
 import { lazy } from '../../base/lazy';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
-import { findFetchCommand } from '../../machine/git/missing-history';
+import { readCommitTime } from '../../machine/git/file-history';
 import type { PublishedEntry, StoredEntry } from '../../model/entry/entry';
 import { groupRuleVersions } from '../../model/entry/rule-id';
 import type { Salts } from '../../model/entry/salts';
@@ -100,8 +100,6 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
 
   const readHistory = lazy(() => readRuleHistory({ root, folders, ruleIds: new Set(hubChains.keys()) }, ['HEAD']));
 
-  const lacksHistory = lazy(async () => (await findFetchCommand(root)) !== undefined);
-
   const hasHadVersion = async (ruleId: string, version: StoredEntry): Promise<boolean> => {
     const chain = chains.get(ruleId) ?? [];
     const versionsSoFar = chain.slice(0, chain.findIndex(({ id }) => id === version.id) + 1);
@@ -114,11 +112,13 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
     if (newestVersion === undefined || editedRuleIds.has(ruleId)) return true;
     if (isOutdated) return false;
     if (newestVersion.client === connection.client || (await hasHadVersion(ruleId, newestVersion))) return true;
-    // A teammate may have shared a correction that this user's clone doesn't have yet. A later commit of other files
-    // doesn't make the text from before that correction any newer.
-    const hasOlderText = items.some(({ id, state }) => id === ruleId && state === 'behind');
-    if (hasOlderText && !(await lacksHistory())) return false;
-    return Date.parse(newestVersion.received_at) < (head?.timeSeconds ?? 0) * 1000;
+    // A teammate may have shared a correction that this user's clone doesn't have yet. Only a later change of this rule
+    // replaces it.
+    const [lastChange] = (await readHistory())?.get(ruleId) ?? [];
+    return (
+      lastChange !== undefined &&
+      Date.parse(newestVersion.received_at) < (await readCommitTime(root, lastChange.commit))
+    );
   };
 
   // While a rule file is invalid, a missing rule may only be unreadable.

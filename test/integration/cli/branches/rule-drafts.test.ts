@@ -92,15 +92,18 @@ describe('drafts of rules (needs Git)', () => {
       assert.match(await readPinned(), pattern);
     }
 
-    it("keeps a teammate's correction, even after an unrelated commit", async () => {
-      const { ada, bob } = await setUp();
-      git(ada, 'switch', '-q', 'main');
-      git(bob, 'pull', '-q');
-      await shareEdit(bob, 'edited_x', 'penguin');
-      const env = { ...ada.env, GIT_COMMITTER_DATE: new Date(Date.now() + 60_000).toISOString() };
-      git({ dir: ada.dir, env }, 'commit', '-qm', 'unrelated', '--allow-empty');
-      await assertKept(ada, /penguin/);
-    });
+    for (const depth of ['full', 'shallow'])
+      it(`keeps a teammate's correction after an unrelated commit in a ${depth} clone`, async () => {
+        const { ada, bob } = await setUp();
+        git(ada, 'switch', '-q', 'main');
+        if (depth === 'shallow') git(ada, 'fetch', '-q', '--depth', '1');
+        assert.equal(git(ada, 'rev-parse', '--is-shallow-repository').trim(), String(depth === 'shallow'));
+        git(bob, 'pull', '-q');
+        await shareEdit(bob, 'edited_x', 'penguin');
+        const env = { ...ada.env, GIT_COMMITTER_DATE: new Date(Date.now() + 60_000).toISOString() };
+        git({ dir: ada.dir, env }, 'commit', '-qm', 'unrelated', '--allow-empty');
+        await assertKept(ada, /penguin/);
+      });
 
     it("keeps a teammate's revert of a merged draft", async () => {
       const { ada, bob } = await setUp();
