@@ -7,6 +7,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { detectBomEncoding, requireText } from '../../base/decode';
 import { HubError, onHubError } from '../../base/errors';
+import type { FactsCache } from '../../documents/records/file-reader';
 import { readRecords } from '../../documents/records/read-records';
 import type { DecisionRecord, FileTree } from '../../documents/records/record';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
@@ -17,6 +18,7 @@ import { listDirectory, readSmallFileBytes } from '../../machine/files/regular-f
 import { requireCheckedOut } from '../../machine/git/sparse-checkout';
 import { toSingleLine } from '../../model/entry/untrusted-text';
 import { createPathTest, listDocuments } from '../records/list-documents';
+import { openSavedFacts } from '../records/read-tree';
 import { readOnDemand, readRecordBytes } from '../records/record-bytes';
 import type { RecordEdit } from './change';
 import { createChangedError } from './edit-files';
@@ -76,10 +78,20 @@ export async function openTree(loaded: LoadedProject, edits: readonly RecordEdit
 }
 
 /** Reads the records as they would be after the edits, to check that those mean what they should. */
-export const previewRecords = async (
+export async function previewRecords(
   loaded: LoadedProject,
   edits: readonly RecordEdit[],
-): Promise<readonly DecisionRecord[]> => (await readRecords(await openTree(loaded, edits))).records;
+): Promise<readonly DecisionRecord[]> {
+  const { paths, options } = loaded;
+  const tree = await openTree(loaded, edits);
+  const savedFacts = openSavedFacts(paths, options.env, await listDocuments(paths, options.env));
+  const editedFiles = new Set(edits.map((edit) => edit.path));
+  const cache: FactsCache = {
+    get: (file) => (editedFiles.has(file) ? undefined : savedFacts.get(file)),
+    set: () => undefined,
+  };
+  return (await readRecords(tree, { cache })).records;
+}
 
 type Undo = () => Promise<void> | void;
 

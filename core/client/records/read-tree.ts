@@ -111,6 +111,10 @@ class WorkingTree implements FileTree, FactsCache {
   }
 }
 
+/** Returns what earlier runs have parsed from the files that are unchanged. */
+export const openSavedFacts = (paths: ProjectPaths, env: Env, documents: DocumentList): FactsCache =>
+  new WorkingTree(paths, env, documents);
+
 function formatProblems(problems: readonly RecordNote[]): string[] {
   const lines = problems.slice(0, MAX_LISTED_PROBLEMS).map(({ path, message }) => `Skipped ${path}. ${message}`);
   const moreCount = problems.length - lines.length;
