@@ -16,7 +16,7 @@ import { chooseWording } from '../../core/model/entry/wording';
 import { describeVersionChange, type VersionChange } from '../../core/model/lifecycle/version-history';
 import { pickLifecycleFields } from '../../core/reading/view/entry-json';
 import type { EntryView } from '../../core/reading/view/entry-view';
-import { findUsableLabel } from '../common/command-names';
+import { findUsableLabel, formatHeadingName } from '../common/command-names';
 import { IDENTIFIER_HELP } from '../common/entry-options';
 import { addCommand, type JsonFlag, printResult, sanitizeLine } from '../common/output';
 import { formatRow, getTerminalStyle } from '../common/terminal-style';
@@ -96,11 +96,10 @@ async function runHistory(reference: string, options: JsonFlag, { io }: CommandC
   const style = getTerminalStyle(io);
   // The heading has a word of its own for an archived project.
   const state = io.stdoutIsTty ? getStateLabel({ ...fields, type: shown.type, archived: undefined }) : undefined;
-  const label = io.stdoutIsTty ? await findUsableLabel(catalog, entry) : fields.label;
-  const heading = [
-    `${formatKindAndName(kind, { label, number: fields.number })} from ${origin}`,
-    state ?? fields.stage,
-  ];
+  const name = io.stdoutIsTty
+    ? formatHeadingName(kind, { ...fields, label: await findUsableLabel(catalog, entry) }, origin, catalog.project)
+    : `${formatKindAndName(kind, fields)} from ${origin}`;
+  const heading = [name, state ?? fields.stage];
   if (fields.archived === true) heading.push('archived');
   if (fields.held !== undefined) heading.push(HELD_LABELS[fields.held]);
   for (const credit of listCredits(fields)) heading.push(credit);

@@ -20,7 +20,6 @@ import { toPlaceId } from '../../core/documents/guides/guide-link';
 import { printPaged } from '../../core/machine/terminal/pager';
 import { formatLocalDay } from '../../core/model/context-files/entry-input';
 import { getTitle, type StoredEntry } from '../../core/model/entry/entry';
-import { formatKindAndName } from '../../core/model/entry/entry-name';
 import { getDisplayedBody } from '../../core/model/entry/entry-tokens';
 import { formatWarning, getWarnings } from '../../core/model/entry/entry-warnings';
 import { describeNote, type EntryNotes, getNotesHeading, type Note } from '../../core/model/entry/notes';
@@ -29,7 +28,7 @@ import { isDocument, listCredits } from '../../core/model/entry/stage-notes';
 import { formatAuthor, toPlainTitle } from '../../core/model/entry/untrusted-text';
 import { parseRecordContent } from '../../core/model/fields/record-content';
 import { type EntryView, getEntryNumber } from '../../core/reading/view/entry-view';
-import { findCommandName, findUsableLabel, loadCommandNames } from '../common/command-names';
+import { findCommandName, findUsableLabel, formatHeadingName, loadCommandNames } from '../common/command-names';
 import { describeOmittedInShow } from '../common/flag-report';
 import { breakLines, toWrittenLines } from '../common/note-lines';
 import { sanitizeLine } from '../common/output';
@@ -116,7 +115,7 @@ function formatHeader(entry: EntryView, label: string | undefined, project: stri
   const [author, ...edits] =
     entry.superseded_by === undefined ? listCredits(entry, new Date()) : [formatAuthor(client ?? '')];
   return joinDetails([
-    `${formatKindAndName(kind, { label, number })} from ${origin}`,
+    formatHeadingName(kind, { label, number }, origin, project),
     author,
     date?.slice(0, 'YYYY-MM-DD'.length),
     ...edits,

@@ -2,12 +2,20 @@
 
 import type { ProgramIo } from '../../core/base/program-io';
 import type { Catalog } from '../../core/client/catalog/catalog';
+import type { EntryKind } from '../../core/model/entry/entry-kind';
+import { formatKindAndName, type NameFields } from '../../core/model/entry/entry-name';
 import { type EntryView, getEntryNumber, getNewestSequence, getShortName } from '../../core/reading/view/entry-view';
 
 /** Returns a record's label, if that opens this record here. */
 export async function findUsableLabel(catalog: Catalog, entry: EntryView): Promise<string | undefined> {
   if (entry.label === undefined || entry.superseded_by !== undefined) return undefined;
   return (await catalog.getShortId(entry)) === getShortName(entry, catalog.project) ? entry.label : undefined;
+}
+
+/** Names an entry and its project in a heading. A label alone would be taken for one of the reader's own ADRs. */
+export function formatHeadingName(kind: EntryKind, fields: NameFields, origin: string, project: string): string {
+  if (fields.label !== undefined && origin !== project) return `${origin}/${fields.label}`;
+  return `${formatKindAndName(kind, fields)} from ${origin}`;
 }
 
 /** Returns a record's name, if that opens this record here. Anything else goes by its number, or else its ID. */

@@ -7,7 +7,7 @@ import type { HubError } from '../../base/errors';
 import { type EntryKind, getKindInfo } from './entry-kind';
 import { toPlainTitle } from './untrusted-text';
 
-interface NameFields {
+export interface NameFields {
   /** What an ADR's team calls it, such as `ADR-41`. */
   readonly label?: string | undefined;
   /** The sequence number of the entry's first version. */

@@ -72,7 +72,7 @@ story('the names that ctx prints, where two series of ADRs share numbers (needs 
     const wires = 'shop/pay/docs/adr/0003-wires.md';
     for (const command of ['show', 'history'])
       await checkName(bob, await bob.look(command, wires), 'from shop', 'Take wires');
-    assert.match(await bob.look('show', 'shop/ADR-4'), /^ADR-4 from shop/);
+    for (const command of ['show', 'history']) assert.match(await bob.look(command, 'shop/ADR-4'), /^shop\/ADR-4 · /);
 
     const cards = await bob.look('show', 'shop/pay/docs/adr/0002-cards.md');
     await checkName(bob, cards, 'Status', 'Take wires');
