@@ -27,7 +27,7 @@ import { planAdoption } from './adoption-changes';
 import { containsNewestVersion } from './committed-version';
 import { describePrivateItems, type ProjectItem } from './project-item';
 import type { ProjectStates } from './project-states';
-import { readRuleHistory } from './rule-history';
+import { findLastChange, readRuleHistory } from './rule-history';
 import { readRuleStates } from './rule-states';
 import { isWithheldRule, readRuleVersions, toRuleText } from './rule-versions';
 
@@ -114,7 +114,7 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
     if (newestVersion.client === connection.client || (await hasHadVersion(ruleId, newestVersion))) return true;
     // A teammate may have shared a correction that this user's clone doesn't have yet. Only a later change of this rule
     // replaces it.
-    const [lastChange] = (await readHistory())?.get(ruleId) ?? [];
+    const lastChange = findLastChange((await readHistory())?.get(ruleId) ?? []);
     return (
       lastChange !== undefined &&
       Date.parse(newestVersion.received_at) < (await readCommitTime(root, lastChange.commit))

@@ -32,6 +32,10 @@ export interface CommittedRule {
 /** Each rule's commits, newest first, keyed by the rule's entry ID. */
 export type RuleHistory = ReadonlyMap<string, readonly CommittedRule[]>;
 
+/** Finds the commit that gave a rule its text. Git also lists a later merge, if the other branch had an older text. */
+export const findLastChange = (commits: readonly CommittedRule[]): CommittedRule | undefined =>
+  commits.find(({ sha256 }, index) => sha256 !== commits[index + 1]?.sha256);
+
 export interface RuleHistoryQuery {
   readonly root: string;
   readonly folders: readonly string[];

@@ -7,6 +7,11 @@ import { commit, edit, git } from '../../../support/git';
 import type { CliProject } from '../../../support/projects';
 import { json, output } from '../../../support/two-clones';
 
+const withClockOffset = ({ dir, env }: CliProject, seconds: number) => ({
+  dir,
+  env: { ...env, GIT_COMMITTER_DATE: new Date(Date.now() + seconds * 1_000).toISOString() },
+});
+
 describe('drafts of rules (needs Git)', () => {
   const team = useDraftTeam();
 
@@ -36,7 +41,7 @@ describe('drafts of rules (needs Git)', () => {
     fs.rmSync(ada.file('rules/deleted.md'));
     await output(ada, 'add', 'rule', 'added', 'To be added', '--share');
     // Git rounds a commit's time down, and clocks differ, so a commit may seem older than the shares before it.
-    commit({ dir: ada.dir, env: { ...ada.env, GIT_COMMITTER_DATE: new Date(Date.now() - 60_000).toISOString() } });
+    commit(withClockOffset(ada, -60));
     await output(ada, 'share', '--changed');
   }
 
@@ -100,10 +105,21 @@ describe('drafts of rules (needs Git)', () => {
         assert.equal(git(ada, 'rev-parse', '--is-shallow-repository').trim(), String(depth === 'shallow'));
         git(bob, 'pull', '-q');
         await shareEdit(bob, 'edited_x', 'penguin');
-        const env = { ...ada.env, GIT_COMMITTER_DATE: new Date(Date.now() + 60_000).toISOString() };
-        git({ dir: ada.dir, env }, 'commit', '-qm', 'unrelated', '--allow-empty');
+        git(withClockOffset(ada, 60), 'commit', '-qm', 'unrelated', '--allow-empty');
         await assertKept(ada, /penguin/);
       });
+
+    it("keeps a teammate's correction after the merge of a branch from before the rule's last change", async () => {
+      const { ada, bob } = await setUp();
+      git(ada, 'commit', '-qm', 'unrelated', '--allow-empty');
+      git(ada, 'switch', '-q', 'main');
+      await shareEdit(ada, 'edited_x', 'walrus');
+      git(ada, 'push', '-q');
+      git(bob, 'pull', '-q');
+      await shareEdit(bob, 'walrus', 'penguin');
+      git(withClockOffset(ada, 60), 'merge', '-q', '--no-edit', 'try');
+      await assertKept(ada, /penguin/);
+    });
 
     it("keeps a teammate's revert of a merged draft", async () => {
       const { ada, bob } = await setUp();
