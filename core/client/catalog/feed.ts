@@ -84,6 +84,7 @@ class FeedScan {
 
   /** Where the log ended at the first step. */
   private lastSequence: number | undefined;
+  private firstStepEnd: number | undefined;
   /** How many versions the current transaction has loaded. */
   private loadedCount = 0;
 
@@ -137,7 +138,10 @@ class FeedScan {
     const next = selectEntryUpTo(sql, afterSequence);
     const hasNext =
       next !== undefined && next.sequence > start && Date.parse(next.received_at) >= (since?.getTime() ?? 0);
-    const hasEnough = this.arrivals.length > limit || this.query.isEnough?.(this.arrivals) === true;
+    // The first step may be short, and what the feed shows shouldn't depend on that.
+    this.firstStepEnd ??= upToSequence;
+    const mayStop = this.firstStepEnd - afterSequence >= stepSize;
+    const hasEnough = this.arrivals.length > limit || (mayStop && this.query.isEnough?.(this.arrivals) === true);
     if (hasNext && !hasEnough) return afterSequence;
 
     if (this.query.listsImports === true)

@@ -271,7 +271,7 @@ story("the editor's feed and Projects view", () => {
       const { lastSequence } = await load();
       const query = {
         afterSequence: lastSequence - 400,
-        stepSize: 100,
+        stepSize: 101,
         limit: 400,
         knownArrivals: new KnownArrivals(),
       };
@@ -279,10 +279,17 @@ story("the editor's feed and Projects view", () => {
 
       const feed = await open().scanFeed(query);
       assert.equal(feed.entries.length, 400);
-      assert.ok(reads.mock.callCount() > 1);
+      assert.ok([3, 4].includes(reads.mock.callCount()), `${reads.mock.callCount()} transactions`);
       reads.mock.resetCalls();
       assert.deepEqual(await open().scanFeed(query), feed);
       assert.equal(reads.mock.callCount(), 1);
+    });
+
+    it('looks at a whole step before it has enough, wherever the log ends', async () => {
+      for (const stepSize of [97, 98, 99]) {
+        const { entries } = await open().scanFeed({ stepSize, limit: Infinity, isEnough: () => true });
+        assert.ok(entries.length >= stepSize && entries.length < 2 * stepSize, `${entries.length} entries`);
+      }
     });
 
     it('lists only the newest step again when an entry arrives', async () => {
