@@ -28,6 +28,7 @@ interface LabeledRecord {
 /** The keys of the record that each label opens. A label that is known to be ambiguous has none. */
 type KnownLabels = ReadonlyMap<string, LabeledRecord['keys']>;
 
+/** Ignores that a lookup prefers the records near the current folder, so that a name is the same in every folder. */
 function isAmbiguous(namesakes: readonly LabeledRecord[]): boolean {
   const preferredPlace = namesakes.some(({ place }) => place === 'file') ? 'file' : 'hub';
   return namesakes.filter(({ place }) => place === preferredPlace).length > 1;

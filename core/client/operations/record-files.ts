@@ -7,6 +7,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { detectBomEncoding, requireText } from '../../base/decode';
 import { HubError, onHubError } from '../../base/errors';
+import { lazy } from '../../base/lazy';
 import type { FactsCache } from '../../documents/records/file-reader';
 import { readRecords } from '../../documents/records/read-records';
 import type { DecisionRecord, FileTree } from '../../documents/records/record';
@@ -62,13 +63,17 @@ export function readRecordText(root: string, file: string): string {
 }
 
 /** Returns the working tree as it would be after the edits. */
-export async function openTree(loaded: LoadedProject, edits: readonly RecordEdit[]): Promise<FileTree> {
+export async function openTree(loaded: LoadedProject, edits: readonly RecordEdit[]): Promise<FileTree & FactsCache> {
   const { root } = loaded.paths;
   const { records } = await loaded.readRecordCollection();
   const documents = await listDocuments(loaded.paths, loaded.options.env);
   const hasPath = createPathTest(root, documents);
   const edited = new Map(edits.map((edit) => [edit.path, Buffer.from(edit.text)]));
+  const savedFacts = lazy(() => openSavedFacts(loaded.paths, loaded.options.env, documents));
   return {
+    get: (file) => (edited.has(file) ? undefined : savedFacts().get(file)),
+    // Nothing is saved, because the edits may never be written.
+    set: () => undefined,
     paths: [...new Set([...documents.files, ...edited.keys()])],
     exists: (file) => edited.has(file) || hasPath(file),
     read: (files, maxBytes) => readOnDemand(files, (file) => edited.get(file) ?? readRecordBytes(root, file, maxBytes)),
@@ -82,15 +87,8 @@ export async function previewRecords(
   loaded: LoadedProject,
   edits: readonly RecordEdit[],
 ): Promise<readonly DecisionRecord[]> {
-  const { paths, options } = loaded;
   const tree = await openTree(loaded, edits);
-  const savedFacts = openSavedFacts(paths, options.env, await listDocuments(paths, options.env));
-  const editedFiles = new Set(edits.map((edit) => edit.path));
-  const cache: FactsCache = {
-    get: (file) => (editedFiles.has(file) ? undefined : savedFacts.get(file)),
-    set: () => undefined,
-  };
-  return (await readRecords(tree, { cache })).records;
+  return (await readRecords(tree, { cache: tree })).records;
 }
 
 type Undo = () => Promise<void> | void;
