@@ -590,6 +590,9 @@ export class EntryCache {
         if (removedIds.length > 0) changedOrigins.add(origin);
       }
       for (const origin of changedOrigins) relinkVersions(sql, origin);
+
+      const progress = selectSyncProgress(sql);
+      if (progress?.selection !== undefined) saveProgress(sql, { ...progress, selection: undefined });
     });
   }
 

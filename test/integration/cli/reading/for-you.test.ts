@@ -275,6 +275,11 @@ describe('For you', function () {
 
     await ada.print('reply', 'for-uma', '@uma, and on Sundays?');
     assert.deepEqual(await listOpen(user), ['@uma, is the stall open?', '@uma, and on Sundays?']);
+
+    // A restored hub may send the same again.
+    await entries.erase([{ origin: 'shop', ids: ['for-uma'], at: new Date().toISOString() }]);
+    await share(ada, 'also-not-for-uma', 'The stall is small.');
+    assert.deepEqual(await listOpen(user), ['@uma, is the stall open?', '@uma, and on Sundays?']);
   });
 
   it("has a project's flags and its teammates' proposals, whatever it subscribes to", async () => {
