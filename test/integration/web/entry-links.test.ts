@@ -111,7 +111,7 @@ describe('links to and in an entry', () => {
     const text = await show(reader);
     assert.doesNotMatch(text, /```|\*\*|received/);
     for (const part of [
-      'ADR-2 from orders · imported by ',
+      'orders/ADR-2 · imported by ',
       '  Status: Accepted',
       'ctx show orders/ADR-1  # Queue every order',
       `${FILES_URL}docs/adr/flow.svg`,
