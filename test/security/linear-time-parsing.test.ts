@@ -29,6 +29,7 @@ import { renderUntrustedEntry, toSingleLine } from '../../core/model/entry/untru
 import { buildVersionChains } from '../../core/model/entry/version-chains';
 import { findSecret } from '../../core/model/protocol/secret-scanner';
 import { parseStrictJson } from '../../core/model/protocol/strict-json';
+import { buildNoteText } from '../../core/reading/page/build-note';
 import { answerSearch, NO_ENTRIES } from '../../core/reading/search/answer';
 import { findExcerpts, toBriefLines } from '../../core/reading/search/entry-passage';
 import {
@@ -116,6 +117,7 @@ const FUNCTIONS: Readonly<Record<string, (text: string) => unknown>> = {
   'an entry of others': (text) =>
     renderUntrustedEntry({ ...entryOf(text), ...SENDER, timestamp: '2026-01-01T00:00:00Z' }),
   'a title of others': toSingleLine,
+  'showing a reply': (text) => buildNoteText({ text: text.slice(0, text.length / 4), format: 'markdown' }),
   'the packet for an agent': packetOf,
   'a search': searchFor,
   'a question': parseQuery,

@@ -12,6 +12,9 @@ const MAX_INLINE_DELIMITERS = 500;
 const MAX_TABLE_CELLS = 50_000;
 const MAX_DESTINATIONS_LENGTH = 1_000_000;
 
+/** Each list or quote reads its text again, so 10 KB of `- ` would take most of a second to overflow the stack. */
+const MAX_NESTED_BLOCKS = 50;
+
 /** Matches the row below a table's header, such as `| --- | :-: |`, also inside a block quote. */
 const DELIMITER_ROW = /^[\s>|:-]+$/;
 
@@ -30,6 +33,7 @@ function countTableCells(source: string): number {
 export class BoundedLexer extends Lexer {
   private hasCountedCells = false;
   private destinationsLength = 0;
+  private openBlockCount = 0;
 
   override blockTokens(source: string, tokens: TokensList, isClipped?: boolean): TokensList;
   override blockTokens(source: string, tokens?: Token[], isClipped?: boolean): Token[];
@@ -37,7 +41,12 @@ export class BoundedLexer extends Lexer {
     // The first call has the whole text.
     if (!this.hasCountedCells && countTableCells(source) > MAX_TABLE_CELLS) throw new RangeError('too many cells');
     this.hasCountedCells = true;
-    return super.blockTokens(source, tokens, isClipped);
+    if (this.openBlockCount > MAX_NESTED_BLOCKS) throw new RangeError('too many nested blocks');
+
+    this.openBlockCount++;
+    const result = super.blockTokens(source, tokens, isClipped);
+    this.openBlockCount--;
+    return result;
   }
 
   override inlineTokens(source: string, tokens: Token[] = []): Token[] {

@@ -52,7 +52,7 @@ function restoreCells({ raw, header, rows }: Tokens.Table, lexer: Lexer): void {
  * Splits an entry's Markdown into tokens. Leaves out the link definitions that are in use, because their links show the
  * same destination. Any other definition stays, because it would otherwise be text that only agents see.
  * @param definitions link definitions from outside the text
- * @throws on some input, such as a thousand nested block quotes
+ * @throws on some input, such as a hundred nested block quotes
  */
 export function lexEntry(text: string, lexer: Lexer = new BoundedLexer(), definitions = ''): Token[] {
   const tokens = lexer.blockTokens(separateFieldBlocks(text).replaceAll(/\r\n?/g, '\n'), []);

@@ -54,7 +54,7 @@ export function lexPage(source: string, { context = '', hasDialects = true } = {
   try {
     return lexEntry(expand(text), new DialectLexer(hasDialects ? DIALECTS : []), expand(definitions));
   } catch {
-    // The lexer throws on some input, such as a thousand nested block quotes.
+    // The lexer throws on some input, such as a hundred nested block quotes.
     return [toVerbatim(text, 'complex')];
   }
 }

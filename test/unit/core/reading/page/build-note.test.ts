@@ -40,9 +40,13 @@ describe("a note's text", () => {
   });
 
   for (const piece of ['[', '[a](', '![', '*a', '> ', '- ', '`', '<', '\\[', '[[a]'])
-    it(`takes little CPU time for 10,000 characters of ${piece}`, () => {
-      const start = process.cpuUsage();
-      assert.notEqual(toHtml(`${piece.repeat(10_000).slice(0, 9_999)}a`, 'markdown'), '');
-      assert.ok(process.cpuUsage(start).user < 1_000_000);
+    it(`shows what follows 10,000 characters of ${piece}`, () => {
+      assert.match(toHtml(`${piece.repeat(10_000).slice(0, 9_999)}last`, 'markdown'), /last/);
+    });
+
+  for (const mark of ['- ', '1. ', '> ', '> - '])
+    it(`is shown as written if ${mark}is nested deeper than anyone writes`, () => {
+      assert.doesNotMatch(toHtml(`${mark.repeat(12)}a\n\n`.repeat(10), 'markdown'), /too complex/);
+      assert.match(toHtml(`${mark.repeat(60)}a`, 'markdown'), /too complex/);
     });
 });
