@@ -182,6 +182,23 @@ function findUniqueName(records: readonly DecisionRecord[], target: Target | und
   return undefined;
 }
 
+const hasIntendedStage = (record: DecisionRecord | undefined, kind: StatusKind): record is DecisionRecord =>
+  record !== undefined && getRecordStage(record) === (kind === 'accepted' ? 'current' : 'obsolete');
+
+/** Explains why a record wouldn't read as a change means it to. The reason is to blame if it would without that. */
+async function explainMisreading(loaded: LoadedProject, change: StatusChange): Promise<HubError> {
+  const { record, kind, reason } = change;
+  if (reason) {
+    const { records } = await loaded.readRecordCollection();
+    const edit = toEdit(loaded.paths.root, records, { ...change, reason: undefined });
+    if (hasIntendedStage(findSameRecord(await previewRecords(loaded, [edit]), record), kind)) {
+      const problem = `wouldn't read as ${kind} with this reason, which looks like a change of status`;
+      return createStatusError(record, problem, 'Reword the reason.');
+    }
+  }
+  return createStatusError(record, `wouldn't read as ${kind}, because another line or ADR contradicts that`);
+}
+
 /**
  * Plans the status edits, and checks them by parsing the records as they would be afterward.
  * @param addition the new record, if the same plan writes one
@@ -213,8 +230,7 @@ export async function planStatusChanges(
   for (const change of changes) {
     const { record, kind, successor } = change;
     const after = findSameRecord(preview, record);
-    if (after === undefined || getRecordStage(after) !== (kind === 'accepted' ? 'current' : 'obsolete'))
-      throw createStatusError(record, `wouldn't read as ${kind}, because another line or ADR contradicts that`);
+    if (!hasIntendedStage(after, kind)) throw await explainMisreading(loaded, change);
 
     const item = await loaded.requireItem(items.getId(record));
     const awaitedId = successor?.id;

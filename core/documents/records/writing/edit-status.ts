@@ -11,6 +11,7 @@ import { readStatusWords, type StatusKind } from '../../../model/fields/status-k
 import { isStatusMenu } from '../../../model/fields/status-menu';
 import { classifyFieldName } from '../formats/field-names';
 import { SUPERSEDES_LINE } from '../replacement-claims';
+import { listStatementLines } from '../status';
 import { SUCCESSOR_SLOT } from './languages';
 import {
   decodeValue,
@@ -77,6 +78,16 @@ function isReplaceable(field: Field, { text }: Outline): boolean {
   return wordCount <= (stage === undefined ? 2 : MAX_STATUS_WORDS);
 }
 
+/** Goes before a reason that a colon alone would misrepresent. "Rejected: no" reads as a field that is turned off. */
+const REASON_LABEL = '. Reason: ';
+
+function appendReason(statement: string, reason: string | undefined): string {
+  if (!reason) return statement;
+  const usualText = `${statement}: ${reason}`;
+  const stage = classifyStatusText(listStatementLines(usualText).join('\n'));
+  return stage === classifyStatusText(statement) ? usualText : statement + REASON_LABEL + reason;
+}
+
 /**
  * Writes a field's new value, keeping the old value's emphasis and any remarks that still apply.
  * @param isBrief whether the text has the details, so that front matter keeps a single word for its tools
@@ -99,17 +110,17 @@ function formatStatus(
   // A date, a translation or a reason belongs to the old status. Other remarks may still apply.
   const hasOnlyDate = /^(?:\P{L}|and|implemented)*$/iu.test(remarks);
   const [, aside = ''] = /^ ?[(（]([\p{L} ]+)[)）]$/u.exec(remarks) ?? [];
+  const isReason = remarks.startsWith(':') || remarks.startsWith(REASON_LABEL);
   const isOutdated =
     hasOnlyDate || readStatusWords(aside) === aside
       ? remarks !== '.'
-      : remarks.startsWith(':') && classifyStatusText(status) === 'obsolete';
+      : isReason && classifyStatusText(status) === 'obsolete';
   const closing = isClosed || isOutdated ? opening : '';
   const keptRemarks = isOutdated ? '' : remarks;
   const explanation = keptRemarks.startsWith('.') ? reason?.replace(/\.$/, '') : reason;
 
   const statement = name ? phrase.replace(SUCCESSOR_SLOT, () => name) : brief;
-  const reasonText = explanation ? `: ${explanation}` : '';
-  return `${opening}${statement}${closing}${reasonText}${keptRemarks}`;
+  return appendReason(opening + statement + closing, explanation) + keptRemarks;
 }
 
 /** Returns where a new status line goes, and the text before and after its value. */

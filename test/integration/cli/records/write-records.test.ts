@@ -107,6 +107,22 @@ describe('writing ADRs (needs Git)', () => {
     assert.ok(!fs.existsSync(path.join(shop.cwd, '.context')));
   });
 
+  it('retires an ADR for a reason that looks like an empty field, and blames a reason that reads as a status', async () => {
+    const shop = createShop();
+    const { code, stderr } = await shop.run('retire', 'ADR-7', 'queues -> accepted');
+    assert.match(stderr, /wouldn't read as deprecated with this reason.*Reword the reason/s);
+    assert.deepEqual([code, listChanges(shop)], [65, '']);
+
+    await shop.print('retire', 'ADR-7', 'no');
+    assert.equal(read(shop, CRON), CRON_TEXT.replace('Accepted', 'Deprecated. Reason: no'));
+    await shop.print('accept', 'ADR-7');
+    assert.equal(read(shop, CRON), CRON_TEXT);
+
+    write(shop, CRON, CRON_TEXT.replace('Accepted', 'Proposed'));
+    await shop.print('retire', 'ADR-7', 'None of us wants it');
+    assert.equal(await listStages(shop), 'ADR-7 obsolete');
+  });
+
   it('avoids the numbers on other branches, and reports a duplicate', async () => {
     const shop = createShop();
     git(shop, 'switch', '-qc', 'other');
