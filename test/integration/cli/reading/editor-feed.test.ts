@@ -266,11 +266,14 @@ story("the editor's feed and Projects view", () => {
     afterEach(() => mock.restoreAll());
 
     it('opens the cache once for several steps whose entries are known', async () => {
-      await publishProjects(hub, [['steps', createMany('step', 400)]]);
+      await publishProjects(hub, [['steps', createMany('step', 404)]]);
       await output(web, 'sync');
       const { lastSequence } = await load();
+      // Steps start at multiples of their size, so this range is three whole steps, wherever the log ends.
+      const upToSequence = lastSequence - (lastSequence % 101);
       const query = {
-        afterSequence: lastSequence - 400,
+        afterSequence: upToSequence - 303,
+        upToSequence,
         stepSize: 101,
         limit: 400,
         knownArrivals: new KnownArrivals(),
@@ -278,8 +281,8 @@ story("the editor's feed and Projects view", () => {
       const reads = mock.method(Database.prototype, 'read');
 
       const feed = await open().scanFeed(query);
-      assert.equal(feed.entries.length, 400);
-      assert.ok([3, 4].includes(reads.mock.callCount()), `${reads.mock.callCount()} transactions`);
+      assert.equal(feed.entries.length, 303);
+      assert.equal(reads.mock.callCount(), 3);
       reads.mock.resetCalls();
       assert.deepEqual(await open().scanFeed(query), feed);
       assert.equal(reads.mock.callCount(), 1);

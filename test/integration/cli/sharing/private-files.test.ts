@@ -46,7 +46,7 @@ story('private files in a project without a mirror', () => {
     const lenses: Record<string, unknown> = {};
     for (const [id, share] of Object.entries(states)) {
       const { isExposed, explanation = '' } = share?.privacy ?? {};
-      lenses[id] = { isExposed, hasCommand: /ctx retract (?:\d+|rule:\S+)$/.test(explanation) };
+      lenses[id] = { isExposed, retracts: /ctx retract (\S+)$/.exec(explanation)?.[1] };
     }
     return lenses;
   }
@@ -100,8 +100,9 @@ story('private files in a project without a mirror', () => {
       }
     }
     const lenses = await listLenses();
-    for (const id of ['cfo', 'sale']) assert.deepEqual(lenses[id], { isExposed: false, hasCommand: false });
-    assert.deepEqual(lenses['pay'], { isExposed: true, hasCommand: true });
+    for (const id of ['cfo', 'sale']) assert.deepEqual(lenses[id], { isExposed: false, retracts: undefined });
+    const { entry } = await reader.json<{ entry: { number: number } }>('show', 'shop/pay');
+    assert.deepEqual(lenses['pay'], { isExposed: true, retracts: String(entry.number) });
     assert.doesNotMatch((await shop.run('review')).stdout, /share --changed/);
     assert.deepEqual(await listShared(), shared);
 
