@@ -7,6 +7,7 @@ import { SyncClient } from '../../core/client/cache/sync-client';
 import { assertNotTracked } from '../../core/client/project/hub-directory';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { showProgress } from '../../core/machine/terminal/process-io';
+import { chooseWording } from '../../core/model/entry/wording';
 import { LEADERLESS_WARNING, type SyncSnapshot } from '../../core/model/sync/sync-state';
 
 export interface CacheFreshness {
@@ -25,6 +26,7 @@ export async function syncOnce(projectDir: string, io: ProgramIo): Promise<Catch
     env: io.env,
     signal: io.signal,
     askGit: io.askGit,
+    wording: chooseWording(io),
     log: (message) => {
       progress.end();
       io.stderr(`${message}\n`);
@@ -36,11 +38,14 @@ export async function syncOnce(projectDir: string, io: ProgramIo): Promise<Catch
 /** See {@link attemptSync}. */
 export const trySync = (
   projectDir: string,
-  { env, stderr, signal, askGit }: SyncIo & Partial<Pick<ProgramIo, 'signal'>>,
+  { env, stderr, signal, askGit, stdoutIsTty = false }: SyncIo & Partial<Pick<ProgramIo, 'signal' | 'stdoutIsTty'>>,
   timeoutMs?: number,
   isReceiveOnly?: boolean,
-) =>
-  attemptSync(projectDir, { env, signal, askGit, log: (message) => stderr(`${message}\n`) }, timeoutMs, isReceiveOnly);
+) => {
+  const log = (message: string): void => stderr(`${message}\n`);
+  const wording = chooseWording({ stdoutIsTty });
+  return attemptSync(projectDir, { env, signal, askGit, log, wording }, timeoutMs, isReceiveOnly);
+};
 
 /** Idle sessions are closed after this time, because they count against the hub's session limit. */
 const IDLE_TIMEOUT_MS = 60_000;

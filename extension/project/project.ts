@@ -33,6 +33,7 @@ import { getFileStamp, watchFiles } from '../../core/machine/files/file-watch';
 import { listRefFiles } from '../../core/machine/git/refs-stamp';
 import { ENTRY_TYPES, type StoredEntry } from '../../core/model/entry/entry';
 import { toSingleLine } from '../../core/model/entry/untrusted-text';
+import { WORDING } from '../../core/model/entry/wording';
 import type { SyncSnapshot } from '../../core/model/sync/sync-state';
 import type { SequencedMark } from '../../core/model/sync/validate-incoming';
 import type { ReceivedView } from '../../core/reading/view/entry-view';
@@ -370,6 +371,7 @@ export class OpenProject {
     return new SyncClient({
       projectDir: this.paths.root,
       env,
+      wording: WORDING,
       onChange: (sync) => this.handleSyncChange(connection, sync, progress),
       onEntries: (entries) => this.emit({ kind: 'received', entries }),
       onMarks: (marks) => {

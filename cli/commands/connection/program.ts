@@ -190,6 +190,7 @@ async function runListen({ json, journal: journalFile }: ListenFlags, context: C
         env: io.env,
         journal,
         log: printMessage,
+        wording: chooseWording(io),
         onChange: (snapshot) => {
           reportPhase(snapshot);
           if (snapshot.phase === 'stopped') void client.close().then(() => resolve(snapshot.lastError));

@@ -14,7 +14,10 @@ import { SyncConnector, type SyncOptions } from './sync-connector';
 const SYNC_TIMEOUT_MS = 60_000;
 const TOTAL_TIMEOUT_FACTOR = 4;
 
-interface CatchUpOptions extends Pick<SyncOptions, 'env' | 'log' | 'isReceiveOnly' | 'onShared' | 'askGit'> {
+interface CatchUpOptions extends Pick<
+  SyncOptions,
+  'env' | 'log' | 'isReceiveOnly' | 'onShared' | 'askGit' | 'wording'
+> {
   readonly signal: AbortSignal;
   readonly onProgress?: ((snapshot: SyncSnapshot) => void) | undefined;
   /** How long to wait for the closing handshake. */
@@ -99,8 +102,9 @@ export async function attemptSync(
     env,
     log,
     askGit,
+    wording,
     signal,
-  }: Pick<SyncOptions, 'env' | 'log' | 'askGit'> & { readonly signal?: AbortSignal | undefined },
+  }: Pick<SyncOptions, 'env' | 'log' | 'askGit' | 'wording'> & { readonly signal?: AbortSignal | undefined },
   defaultTimeoutMs = SYNC_TIMEOUT_MS,
   isReceiveOnly = false,
 ): Promise<{
@@ -127,6 +131,7 @@ export async function attemptSync(
 
   try {
     return await catchUp(projectDir, {
+      wording,
       env,
       signal: signal === undefined ? timeoutController.signal : AbortSignal.any([timeoutController.signal, signal]),
       log,

@@ -11,6 +11,7 @@ import type { Random } from '../../base/program-io';
 import { asHubError } from '../../machine/files/file-errors';
 import { askAfresh } from '../../machine/git/answers';
 import { getWaitMs } from '../../machine/wait-setting';
+import type { Wording } from '../../model/entry/wording';
 import type { BatchOutcome } from '../../model/sync/outbox-batches';
 import type { SyncSnapshot } from '../../model/sync/sync-state';
 import { BackgroundSender } from '../outbox/background-sender';
@@ -42,6 +43,8 @@ export interface SyncOptions extends CacheListener {
   readonly random?: Random | undefined;
   /** Set by a command that syncs once. A client that keeps on syncing must not remember Git's answers. */
   readonly askGit?: AskGit | undefined;
+  /** How the advice about a rejected entry names it. */
+  readonly wording?: Wording | undefined;
 }
 
 interface SessionHooks {
@@ -92,7 +95,7 @@ export class SyncConnector {
     const { env, log, onShared, projectDir, random = Math.random, askGit = askAfresh } = options;
     this.folder = { ...ensureHubFolder(projectPaths(projectDir), env), askGit };
     this.connection = new ActiveConnection(this.folder);
-    this.outbox = new Outbox(this.folder, { onNotice: log });
+    this.outbox = new Outbox(this.folder, { onNotice: log, wording: options.wording });
     this.failover = new SyncFailover(random);
     this.sender = new BackgroundSender({
       outbox: this.outbox,

@@ -32,6 +32,8 @@ export class ChangedSinceQueued {
     private readonly folder: HubFolder,
     private readonly project: string,
     private readonly index: VersionIndex,
+    /** Names an entry in a suggested command. */
+    private readonly getArgument: (id: string) => string,
   ) {
     this.root = folder.project.root;
     this.hasFiles = folder.dir !== folder.backupDir;
@@ -71,9 +73,9 @@ export class ChangedSinceQueued {
   }
 
   reject(version: PublishedEntry, reason = 'It has changed in its file since it was queued'): RejectedResult {
-    const id = findEntryId(version, this.index);
+    const name = this.getArgument(findEntryId(version, this.index));
     const problem = `${reason}, so the queued text wasn't sent.`;
-    const advice = `Share it again with "${shellCommand`ctx share --id ${id}`}". ${formatDropAdvice(id)}`;
+    const advice = `Share it again with "${shellCommand`ctx share --id ${name}`}". ${formatDropAdvice(name)}`;
     // Either rejection is forgotten once the hub has a later text of the entry.
     const code = version.supersedes === undefined ? 'invalid' : 'id_conflict';
     return { entry: version, error: new HubError(code, problem, { advice }) };

@@ -258,7 +258,9 @@ export class OutdatedVersions {
     const { ChangedSinceQueued } = await import('./changed-since-queued');
     const project = await readProjectName(folder.project, folder.env, () => undefined);
     const index = await readVersions(folder);
-    const files = new ChangedSinceQueued(folder, project, index);
+    const getArgument = (id: string): string =>
+      getItemArgument({ id, versions: index.get(id) }, this.outbox.options.wording);
+    const files = new ChangedSinceQueued(folder, project, index, getArgument);
     const rejections: RejectedResult[] = [];
     for (const version of touchedVersions) {
       const source = version.queued_from;

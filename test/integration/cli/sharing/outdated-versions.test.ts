@@ -15,6 +15,7 @@ import { type HubProcess, registerClient, startHub } from '../../../support/hub-
 import { hasGit, removeTempDirs, tempDir } from '../../../support/processes';
 import { type CliProject, connect, logOf, newProject, projectAt, succeeded } from '../../../support/projects';
 import { TcpProxy } from '../../../support/tcp-proxy';
+import { hasTerminal, onTerminal } from '../../../support/terminal';
 
 const FILE = 'CONVENTIONS.md';
 const NOT_SHARED = /isn't based on it\. Your text is saved locally but wasn't shared\. Merge or rebase .* --replace/;
@@ -202,6 +203,31 @@ describe('outdated versions (needs Git)', () => {
     git(bob, 'checkout', '-q', '.');
     git(bob, 'pull', '-q');
     assert.match(await run(bob, 'status'), /: up to date$/m);
+  });
+
+  it('a sync names the edits that it rejects by their numbers (needs a terminal)', async function () {
+    if (!hasTerminal) this.skip();
+    await run(shop, 'add', 'convention', 'Pages load in 2 s', '--id', 'speed', '--share');
+    commit(shop);
+    const [size = '', speed = ''] = logOf(hub)
+      .slice(-2)
+      .map(({ sequence }) => String(sequence));
+    const bob = await teammate();
+    const port = hub.address.split(':').at(-1) ?? '';
+    await hub.stop();
+    edit(bob, FILE, 'Uplods', 'Uploads');
+    edit(bob, FILE, 'in 2 s', 'in 3 s');
+    assert.equal((await bob.ctx(['publish', '--changed'])).code, 75);
+    edit(bob, FILE, 'in 3 s', 'in 4 s');
+    hub = await startHub({ dataDir: hub.dataDir, args: ['--port', port] });
+    await correct();
+
+    const { stdout } = await onTerminal(['sync'], { cwd: bob.dir, env: bob.env });
+    for (const command of [`withdraw --rejected ${speed}`, `share --id ${size} --replace`]) {
+      assert.ok(stdout.replaceAll(/\s+/g, ' ').includes(`ctx ${command} `), stdout);
+      await run(bob, ...command.split(' '));
+    }
+    assert.match(newest(), /^Uploads may have 5 MB/);
   });
 
   /** Loses two versions in a restore, and lets the correction's author resend first. */
