@@ -2,7 +2,7 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import type { AnswerOptions } from '../../core/client/catalog/catalog';
+import type { AnswerOptions, Catalog } from '../../core/client/catalog/catalog';
 import { entryKey } from '../../core/model/entry/entry';
 import { isGuideHit, type MixedHit } from '../../core/reading/search/guide-hits';
 import type { Query } from '../../core/reading/search/search';
@@ -36,6 +36,8 @@ export function dropDuplicates(hits: readonly ProjectHit[], shownHits: readonly 
 export class WindowSearch {
   /** The number of expired drafts that the last search left out. */
   expiredCount = 0;
+  /** A catalog reads all of a project's ADRs to check one's name, so that isn't repeated for each key that is typed. */
+  private readonly namingCatalogs = new Map<Project, Catalog>();
 
   constructor(
     readonly projects: readonly Project[],
@@ -55,7 +57,13 @@ export class WindowSearch {
     const answers = await Promise.all(
       this.projects.map(async (project) => {
         const catalog = project.openCatalog(this.listeners);
-        return { project, ...(await catalog.answer(query, { limit: MAX_SEARCH_HITS }, getOptions?.(project))) };
+        const { results, notices } = await catalog.answer(query, { limit: MAX_SEARCH_HITS }, getOptions?.(project));
+        const namingCatalog = this.namingCatalogs.get(project) ?? catalog;
+        this.namingCatalogs.set(project, namingCatalog);
+        const namedResults = results.map(async (hit) =>
+          isGuideHit(hit) ? hit : { ...hit, entry: await namingCatalog.withUsableNames(hit.entry) },
+        );
+        return { project, notices, results: await Promise.all(namedResults) };
       }),
     );
     // Projects on one hub leave out the same drafts.

@@ -7,6 +7,7 @@
 import type * as vscode from 'vscode';
 import { blankFencedCode } from '../../core/base/code-fence';
 import { getErrorMessage, onHubError } from '../../core/base/errors';
+import type { Catalog, RelatedEntries } from '../../core/client/catalog/catalog';
 import { loadPathTargets } from '../../core/client/catalog/local-paths';
 import { NO_PAGES, type ProjectPages } from '../../core/documents/guides/guide';
 import { hashEntryPage } from '../../core/machine/files/record-page-hash';
@@ -19,6 +20,7 @@ import { toSingleLine } from '../../core/model/entry/untrusted-text';
 import { getSourcePath } from '../../core/model/fields/parse';
 import { type Mention, quoteMention } from '../../core/model/lifecycle/audience';
 import { findReferences, findSuccessorReference } from '../../core/model/lifecycle/references';
+import type { ChainLink } from '../../core/model/lifecycle/replacement-chain';
 import { formatLabeledTitle } from '../../core/reading/code-links/link-text';
 import type { LinkTarget } from '../../core/reading/page/links';
 import { mayHaveImage } from '../../core/reading/page/list-images';
@@ -209,6 +211,16 @@ export async function describeHover(
   return toHoverMarkdown(layOutEntry(excerpt, links, { flagNotes }), links, event);
 }
 
+/** Finds the related entries, and leaves out each label that wouldn't open its entry. */
+async function findNamedRelations(catalog: Catalog, entry: EntryView): Promise<RelatedEntries> {
+  const related = await catalog.findRelated(entry);
+  const chain: ChainLink[] = [];
+  for (const link of await catalog.withUsableRelatives(related.chain))
+    chain.push({ ...link, successors: await catalog.withUsableRelatives(link.successors) });
+  const mentioning = await Promise.all(related.mentioning.map((other) => catalog.withUsableNames(other)));
+  return { ...related, chain, mentioning };
+}
+
 /**
  * Loads the entries and the code that are related to an entry. Prefers to read through the entry's own project, whose
  * checkout also has the entries that were never shared.
@@ -235,11 +247,14 @@ async function loadRelations(
   const isCitable = entry.path !== undefined || entry.label !== undefined;
   const [related, citing] = await Promise.all([
     // The project reports files that can't be read.
-    catalog.findRelated({ ...entry, content }).catch(onHubError(() => undefined)),
+    findNamedRelations(catalog, { ...entry, content }).catch(onHubError(() => undefined)),
     owner !== undefined && isCitable ? findCiting() : undefined,
   ]);
   const { forgotten } = await catalog.markForgotten(entry).catch(onHubError(() => entry));
-  return related && { ...related, citing, forgotten, source: project.id, path: entry.path };
+  const { label, retired_by } = await catalog.withUsableNames(entry);
+  const { successor, conflicts_with } = shared === undefined ? {} : await catalog.withUsableNames(shared.entry);
+  const bannerFields = { forgotten, retired_by, successor, conflicts_with };
+  return related && { ...related, citing, label, bannerFields, source: project.id, path: entry.path };
 }
 
 /** Loads an entry's images from the hub, unless its project is in this window, whose checkout has them. */
@@ -294,6 +309,7 @@ async function describePage(
   const conversation = shared && (await loadConversation(reader, shared.entry, place));
   const extras: PageExtras = {
     notice: explainText(entry),
+    omitsLabel: related && related.label === undefined,
     flagNotes: conversation?.notes,
     conversation: conversation?.html,
     pendingSuccessor: await findPendingSuccessor(entry),
@@ -308,7 +324,7 @@ async function describePage(
       },
     },
   };
-  const parts = layOutEntry({ ...shown, forgotten: related?.forgotten }, links, extras);
+  const parts = layOutEntry({ ...shown, ...related?.bannerFields }, links, extras);
   return { title: getTitle(content), parts, links };
 }
 

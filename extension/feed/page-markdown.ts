@@ -87,6 +87,8 @@ export interface PageExtras {
   readonly notice?: string | undefined;
   /** Set if a heading above the entry names its project. */
   readonly omitsProject?: boolean;
+  /** Set if the label in the text, such as `ADR-3`, wouldn't open this entry. The byline then has its number. */
+  readonly omitsLabel?: boolean | undefined;
   /** Set for a card in a list, where most entries may be drafts, and banners would bury their texts. */
   readonly isCard?: boolean;
   /** The entry that will replace this one once it is merged. */
@@ -231,13 +233,13 @@ function renderBanner(
 }
 
 /** @param namesEditor whether to name the last editor, which isn't needed if the page has a history */
-function renderByline(entry: ShownEntry, namesEditor: boolean, { omitsProject = false }: PageExtras): string {
+function renderByline(entry: ShownEntry, namesEditor: boolean, { omitsProject, omitsLabel }: PageExtras): string {
   const { origin, client, timestamp, sequence, number = sequence, author = client, imported, edited } = entry;
   const record = parseRecordContent(entry.content);
   const { label, authors, date = timestamp } = record ?? {};
 
-  const details = [formatKindAndName(getEntryKind(entry), { label, number })];
-  if (!omitsProject) details.push(escapeLine(origin));
+  const details = [formatKindAndName(getEntryKind(entry), { label: omitsLabel === true ? undefined : label, number })];
+  if (omitsProject !== true) details.push(escapeLine(origin));
   // What the hub publishes from Git has the repository as its author, which isn't worth naming.
   const personalAuthor = author === repositoryClientName(origin) ? undefined : author;
   for (const credit of listCredits({ authors, imported, author: personalAuthor })) details.push(credit);

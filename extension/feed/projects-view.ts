@@ -368,7 +368,8 @@ export class ProjectsView implements vscode.Disposable {
     const catalog = this.projects.byId(source)?.openCatalog();
     if (catalog === undefined) return [];
     if (node.kind === 'category') {
-      const entries = await catalog.getShared(node.sequences.slice(0, limit));
+      const sharedEntries = await catalog.getShared(node.sequences.slice(0, limit));
+      const entries = await Promise.all(sharedEntries.map((entry) => catalog.withUsableNames(entry)));
       const rows = entries.map((entry): EntryRow => ({
         kind: 'entry',
         key: `${node.id} ${entry.first_id}`,

@@ -44,6 +44,8 @@ type ListedEntry = Pick<ProjectItem, 'id' | 'type' | 'record' | 'hasAmbiguousLab
   readonly versions?: ProjectItem['versions'];
   /** If it is an ADR's, the label is shown in place of the number. */
   readonly content?: string | undefined;
+  /** Shown in place of the content's label, for an ADR that was renumbered since. */
+  readonly newLabel?: string | undefined;
   /** Follows the title. */
   readonly suffix?: string;
   /** Lines below the title. */
@@ -86,7 +88,7 @@ function formatRowName(entry: ListedEntry): string {
   const { id, content = '', versions = [], number = getFirstNumber(versions) } = entry;
   const name =
     entry.hasAmbiguousLabel === true
-      ? formatEntryName({ number }, entry.record?.path)
+      ? formatEntryName({ label: entry.newLabel, number }, entry.record?.path)
       : formatEntryName({ label: parseRecordContent(content)?.label, number });
   if (name !== '') return name.padEnd(SHORT_ID_LENGTH);
   const isGenerated = isDerivedId(id) || isRevisionId(id) || getIdTime(id) !== undefined;
@@ -133,6 +135,13 @@ function withRestoreAdvice(item: ProjectItem, wording: Wording): ListedEntry {
   const { details = [] } = withNewerVersion(item, wording);
   const advice = 'Put that version back in the file, and commit it. If the old text has a secret, rotate the secret.';
   return toRetractedRow({ ...item, details: [...details, advice] }, wording);
+}
+
+/** An ADR's ID is only a hash of its path, so people get the path of one that has a file to itself. */
+function withAwaitedAdvice(item: ProjectItem, wording: Wording): ListedEntry {
+  const [successor] = item.record?.replacedBy ?? [];
+  const name = wording.suggestsNumbers && successor?.key === '' ? successor.path : item.awaitedId;
+  return { ...item, details: [sanitizeLine(shellCommand`ctx share --id ${name ?? ''}`)] };
 }
 
 function withLeftOutSections(item: ProjectItem): ListedEntry | [] {
@@ -223,7 +232,7 @@ export function formatChangeLines(
     ),
     ...formatSection(
       'Replaced here, but still current for readers. To share both, share the replacement:',
-      awaitingSuccessor.map((item) => ({ ...item, details: [shellCommand`ctx share --id ${item.awaitedId ?? ''}`] })),
+      awaitingSuccessor.map((item) => withAwaitedAdvice(item, wording)),
     ),
     ...formatSection(
       `Not shared, because a newer version exists. Merge or rebase first, or overwrite: ctx share --id ${formatId(diverged, wording)} --replace`,
@@ -268,15 +277,25 @@ export function formatChangeLines(
   ];
 }
 
-type ListedDraft = OwnDraft & Pick<ListedEntry, 'hasAmbiguousLabel'>;
+type ListedDraft = OwnDraft & Pick<ListedEntry, 'hasAmbiguousLabel' | 'newLabel'>;
 
-/** Marks the drafts whose ADR label doesn't open them. Another branch may have taken the same number. */
-export async function checkDraftLabels(drafts: readonly OwnDraft[], catalog: Catalog): Promise<ListedDraft[]> {
+/**
+ * Marks the drafts whose ADR label doesn't open them. Another branch may have taken the same number, or the file may
+ * have a new one.
+ */
+export async function checkDraftLabels(
+  drafts: readonly OwnDraft[],
+  items: readonly ProjectItem[],
+  catalog: Catalog,
+): Promise<ListedDraft[]> {
   const listedDrafts: ListedDraft[] = [];
   for (const draft of drafts) {
     const label = parseRecordContent(draft.content)?.label;
     const hasAmbiguousLabel = label !== undefined && !(await catalog.isUsableLabel(label, draft.number));
-    listedDrafts.push({ ...draft, hasAmbiguousLabel });
+    const fileLabel = items.find(({ versions }) => getFirstNumber(versions) === draft.number)?.record?.label;
+    const isRenumbered =
+      fileLabel !== undefined && fileLabel !== label && (await catalog.isUsableLabel(fileLabel, draft.number));
+    listedDrafts.push({ ...draft, hasAmbiguousLabel, newLabel: isRenumbered ? fileLabel : undefined });
   }
   return listedDrafts;
 }

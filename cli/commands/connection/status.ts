@@ -153,7 +153,9 @@ async function collectStatus(
   const pendingEntries = await outbox.listPending();
   const rejections = await outbox.listRejected();
   const checkout = await openCommandCheckout(paths, io);
-  const drafts = await checkDraftLabels(await checkout.listOwnDrafts(), checkout.catalog);
+  const ownDrafts = await checkout.listOwnDrafts();
+  const states = await readStates();
+  const drafts = await checkDraftLabels(ownDrafts, states.items, checkout.catalog);
   // Scripts may look for a version's ID, so only a terminal gets its entry's name.
   const needsNames = io.stdoutIsTty && isText && pendingEntries.length + rejections.length > 0;
   return {
@@ -168,7 +170,7 @@ async function collectStatus(
     isSyncIncomplete: syncResult?.failure !== undefined && !isHarmlessTimeout,
     pendingEntries,
     rejections,
-    states: omitLeftToMirror(await readStates(), drafts),
+    states: omitLeftToMirror(states, drafts),
     hiddenUpdates,
     mirror: mirrors.find(({ project }) => project === connection.project),
     staleImports: omitRecords(staleImports, isMirrored),

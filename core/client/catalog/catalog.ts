@@ -75,10 +75,10 @@ import { type Listing, sortInFileOrder, listEntries } from './list-entries';
 import { loadByReferences, toEntrySource } from './lookup-source';
 import { type ProjectContents, loadProjectContents, type Category } from './project-contents';
 import type { QueryAccess } from './query-access';
-import { RecordNames } from './record-names';
+import { listSharedRecordPaths, RecordNames } from './record-names';
 import { loadRelatedEntries, type RelatedEntries } from './related-entries';
 import type { RuleMode } from './rule-entries';
-import { listPipedIds, listShortIds, withUsableLabel, withUsableLabels } from './short-ids';
+import { listPipedIds, listShortIds, withOwnUsableLabel, withUsableLabel, withUsableLabels } from './short-ids';
 import { listSequences } from './snapshot';
 
 export type { OpenFlag };
@@ -226,13 +226,26 @@ export class Catalog {
     return check.catch(onHubError(() => false));
   }
 
+  /** Lists the paths of this project's ADRs on the hub. An unusable cache has none, so that ADRs work without it. */
+  listSharedRecordPaths(): Promise<string[]> {
+    return listSharedRecordPaths(this.source).catch(onHubError(() => []));
+  }
+
   /** Prepares an entry for people, so that each name of its replacement, or of what it replaces, opens that entry. */
   withUsableLabels<E extends EntryView>(entry: E): Promise<E> {
     return withUsableLabels(entry, this.project, this.getRecordNames());
   }
 
+  /** Like {@link withUsableLabels}, but checks the entry's own label too, for a view that shows it with the title. */
+  async withUsableNames<E extends EntryView>(entry: E): Promise<E> {
+    const check = async (): Promise<E> =>
+      withOwnUsableLabel(await this.withUsableLabels(entry), this.project, this.getRecordNames());
+    // An unreadable file must not hide an entry.
+    return check().catch(onHubError(() => ({ ...entry, label: undefined })));
+  }
+
   /** Like {@link withUsableLabels}, for the relatives in a history. */
-  withUsableRelatives(relatives: readonly RelatedEntry[]): Promise<RelatedEntry[]> {
+  withUsableRelatives<R extends RelatedEntry>(relatives: readonly R[]): Promise<R[]> {
     return Promise.all(relatives.map((relative) => withUsableLabel(relative, this.project, this.getRecordNames())));
   }
 

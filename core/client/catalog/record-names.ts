@@ -4,6 +4,7 @@ import { onHubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
 import { selectRecordChains } from '../../machine/cache-db/record-queries';
 import { lookUpEntries } from '../../machine/lookup/find-entry';
+import { parseRecordContent } from '../../model/fields/record-content';
 import { isDraft } from '../../model/lifecycle/lifecycle';
 import { isRemoval } from '../../model/lifecycle/verdicts';
 import { describeRecord, getEntryNumber } from '../../reading/view/entry-view';
@@ -32,6 +33,15 @@ type KnownLabels = ReadonlyMap<string, LabeledRecord['keys']>;
 function isAmbiguous(namesakes: readonly LabeledRecord[]): boolean {
   const preferredPlace = namesakes.some(({ place }) => place === 'file') ? 'file' : 'hub';
   return namesakes.filter(({ place }) => place === preferredPlace).length > 1;
+}
+
+/** Lists the paths of the project's records on the hub, as of the last sync. */
+export async function listSharedRecordPaths(source: CatalogSource): Promise<string[]> {
+  const cache = await source.findCache();
+  const chains = (await cache?.entries.read((sql) => selectRecordChains(sql, source.options.project))) ?? [];
+  return chains
+    .filter(({ newest }) => !isRemoval(newest.entry.content))
+    .flatMap(({ newest }) => parseRecordContent(newest.entry.content)?.path ?? []);
 }
 
 export class RecordNames {

@@ -37,18 +37,26 @@ function nameRecords(project: string, entries: readonly EntryView[]): ReadonlyMa
   );
 }
 
+/** Drops an entry's own label if that wouldn't open it. */
+export async function withOwnUsableLabel<E extends EntryView>(
+  entry: E,
+  project: string,
+  checker: RecordNames,
+): Promise<E> {
+  const { label, origin = project } = entry;
+  if (label === undefined) return entry;
+  const isUsable = await checker.opens({ project: origin, label, numberOrId: getEntryNumber(entry) ?? entry.id });
+  return isUsable ? entry : { ...entry, label: undefined };
+}
+
 /**
  * Names a record by its label if that opens it, and otherwise by its number or path. The rest of the list doesn't
  * matter, so that an entry has the same name in every list.
  */
 async function nameRecordsSafely(project: string, entries: readonly EntryView[], checker: RecordNames) {
   const names = new Map<EntryView, string>();
-  for (const entry of entries.filter(isRecord)) {
-    const { label, origin = project } = entry;
-    const numberOrId = getEntryNumber(entry) ?? entry.id;
-    const isUsable = label !== undefined && (await checker.opens({ project: origin, label, numberOrId }));
-    names.set(entry, getShortName(isUsable ? entry : { ...entry, label: undefined }, project));
-  }
+  for (const entry of entries.filter(isRecord))
+    names.set(entry, getShortName(await withOwnUsableLabel(entry, project, checker), project));
   return names;
 }
 

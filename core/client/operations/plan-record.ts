@@ -68,11 +68,12 @@ async function buildFile(
 
   const title = input.isDocument ? removeNumber(input.title, outlines) : input.title;
   const templateZero = neighbors.length > 0 ? undefined : findTemplateZero(collection, folder);
+  const sharedPaths = await loaded.getCatalog().listSharedRecordPaths();
   const { name, digits, numbered } = nameRecord(
     title,
     formatLocalDate(now),
     (templateZero ? [templateZero] : neighbors).map(getRecordName),
-    await listTakenNames({ root, folder, series, onNotice: loaded.options.onNotice }),
+    await listTakenNames({ root, folder, series, sharedPaths, onNotice: loaded.options.onNotice }),
   );
   const file = path.posix.join(folder, name);
   if (fs.existsSync(resolveInside(root, file)))

@@ -81,13 +81,16 @@ export interface Numbering {
   readonly root: string;
   readonly folder: string;
   readonly series: Series<NamedRecord> | undefined;
+  /** The paths of the project's records on the hub, which has drafts from branches that this clone may lack. */
+  readonly sharedPaths: readonly string[];
   readonly onNotice: ((message: string) => void) | undefined;
 }
 
 /**
- * Lists the documents whose numbers a new record must avoid: its series' files in every worktree and on every branch.
+ * Lists the documents whose numbers a new record must avoid: its series' files in every worktree, on every branch
+ * and on the hub.
  */
-export async function listTakenNames({ root, folder, series, onNotice }: Numbering): Promise<string[]> {
+export async function listTakenNames({ root, folder, series, sharedPaths, onNotice }: Numbering): Promise<string[]> {
   // Without a series, go by where a first record in this folder would belong. The project's root is an empty string.
   const scope = (series?.home ?? getTopic(`${folder}/0001-new.md`)) || '.';
   const localFiles = [root, ...listOtherWorktrees(root)].flatMap((worktree) => listFiles(path.join(worktree, scope)));
@@ -99,7 +102,9 @@ export async function listTakenNames({ root, folder, series, onNotice }: Numberi
   const branchFiles =
     findRepositoryRoot(root) === undefined ? [] : await listBranchFiles(root, scope).catch(onHubError(warn));
 
-  const otherNames = [...localFiles, ...branchFiles]
+  const sharedFiles = sharedPaths.filter((file) => isInFolder(file, scope)).map((file) => posix.relative(scope, file));
+
+  const otherNames = [...localFiles, ...branchFiles, ...sharedFiles]
     .filter((file) => isImportable(file) || !/\.\w{1,10}$/.test(file))
     .filter((file) => series === undefined || series.covers(posix.join(scope, file)))
     .map((file) => splitRecordPath(file)[1]);

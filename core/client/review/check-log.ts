@@ -29,17 +29,20 @@ const selectRecords = (entries: readonly EntryView[]): LocalRecord[] =>
 
 /** Suggests a number for each duplicate, starting with the one that a new record would get. */
 async function reportDuplicates(
-  { paths: { root }, options }: Catalog,
+  catalog: Catalog,
   allSeries: readonly Series<NamedRecord>[],
   isNew?: (record: NamedRecord) => boolean,
 ): Promise<LogFinding[]> {
+  const { root } = catalog.paths;
+  const onNotice = catalog.options.onWarning;
   const findings: LogFinding[] = [];
   for (const series of allSeries) {
     const duplicates = findDuplicateNumbers(series, isNew);
     if (duplicates[0] === undefined) continue;
 
     const [folder] = splitRecordPath(duplicates[0].file);
-    const numbers = await findFreeNumbers(duplicates.length, { root, folder, series, onNotice: options.onWarning });
+    const sharedPaths = await catalog.listSharedRecordPaths();
+    const numbers = await findFreeNumbers(duplicates.length, { root, folder, series, sharedPaths, onNotice });
     for (const [index, { file, label, other }] of duplicates.entries())
       findings.push({ kind: 'duplicate_number', file, line: 1, label, other, next: numbers[index] ?? 0 });
   }

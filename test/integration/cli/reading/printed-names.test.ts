@@ -3,6 +3,12 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { Catalog } from '../../../../core/client/catalog/catalog';
+import { projectPaths } from '../../../../core/client/project/project-directory';
+import { isGuideHit } from '../../../../core/reading/search/guide-hits';
+import { parseQuery } from '../../../../core/reading/search/query';
+import { WindowSearch } from '../../../../extension/commands/window-search';
+import type { Project } from '../../../../extension/project/project';
 import { commit, git } from '../../../support/git';
 import { startHub } from '../../../support/hub-process';
 import { removeTempDirs } from '../../../support/processes';
@@ -62,6 +68,18 @@ story('the names that ctx prints, where two series of ADRs share numbers (needs 
     await checkName(ada, await ada.look('status'), 'Count cents');
   });
 
+  it("are left out of the editor's search, unless they open the ADR", async () => {
+    const paths = projectPaths(bob.cwd);
+    const project = { origin: 'web', paths, openCatalog: () => new Catalog({ paths, project: 'web', env: bob.env }) };
+    const labels = [];
+    for (const text of ['cents', 'refund']) {
+      const [found] = await new WindowSearch([project as unknown as Project], {}).search(parseQuery(text));
+      assert.ok(found !== undefined && !isGuideHit(found.hit));
+      labels.push(found.hit.entry.label);
+    }
+    assert.deepEqual(labels, [undefined, 'ADR-4']);
+  });
+
   it("work for an ADR's replacement", async () => {
     const cards = 'shop/pay/docs/adr/0002-cards.md';
     await checkName(bob, await bob.look('show', cards), 'Replaced by', 'Take wires');
@@ -100,6 +118,7 @@ story('the names that ctx prints, where two series of ADRs share numbers (needs 
     );
     const name = /its replacement: ctx share --id (\S+)/.exec(stdout + stderr)?.[1] ?? assert.fail(stdout + stderr);
     assert.equal(await findTitle(ada, name), 'Use drones');
+    assert.ok((await ada.look('status')).includes(`    ctx share --id ${name}\n`));
   });
 
   it("don't include a new ADR's label that another has", async () => {
@@ -159,8 +178,8 @@ describe('the names that ctx prints, where two drafts have the same ADR number (
   let bob: Folder;
   let cy: Folder;
 
-  async function shareDraft(folder: Folder, branch: string, title: string): Promise<void> {
-    const file = `docs/adr/0002-${branch}.md`;
+  async function shareDraft(folder: Folder, branch: string, title: string, digits = '0002'): Promise<void> {
+    const file = `docs/adr/${digits}-${branch}.md`;
     git(folder, 'switch', '-qc', branch);
     fs.writeFileSync(
       path.join(folder.cwd, file),
@@ -202,6 +221,22 @@ describe('the names that ctx prints, where two drafts have the same ADR number (
     await checkName(cy, feed, 'Use Karpenter');
     const name = await checkName(cy, feed, 'Use Valkey');
     assert.equal(await checkName(cy, await cy.print('reply', name, 'Fine.'), 'Use Valkey'), name);
+  });
+
+  it("don't include the number of a teammate's draft for a new ADR", async () => {
+    await shareDraft(ada, 'kafka', 'Use Kafka', '0003');
+    await bob.print('sync');
+    const added = await bob.json<{ label: string }>('add', 'decision', 'Use Nomad', '-m', 'It is small.', '--adr');
+    fs.rmSync(path.join(bob.cwd, 'docs/adr/0004-use-nomad.md'), { force: true });
+    assert.equal(added.label, 'ADR-4');
+  });
+
+  it('are the same in all of a status, for a draft that was renumbered', async () => {
+    git(ada, 'mv', 'docs/adr/0003-kafka.md', 'docs/adr/0005-kafka.md');
+    commit(ada);
+    const status = await ada.look('status');
+    git(ada, 'reset', '-q', '--hard', 'HEAD~');
+    assert.deepEqual(status.match(/\S+(?= +Use Kafka)/g), ['ADR-5', 'ADR-5']);
   });
 
   it("don't call an ADR deleted because the project doesn't receive its newest version", async () => {

@@ -74,6 +74,8 @@ describe("a record's page", function () {
       'docs/adr/0003-retry.md': formatAdr('Retry jobs', toDiagram('flowchart LR\nJob --> Retry') + '\n\nSee ADR-2.'),
       'docs/adr/0004-hostile.md': formatAdr('Trust nothing', toHostileText(canaryUrl)),
       'docs/adr/0005-releases.md': `---\nsidebar_position: 5\n---\n${formatAdr('Release process', 'We ship every Tuesday.')}\n## Notes\n\nA release took a week.\n`,
+      'docs/adr/0006-logs.md': formatAdr('Keep logs', 'For a month.'),
+      'docs/adr/0006-traces.md': formatAdr('Keep traces', 'For a day.'),
       'ship.go': '// ADR-5\npackage jobs\n',
       'docs/adr/flow.svg': toSvg(),
       'docs/adr/secret.svg': { link: '../../../secret.svg' },
@@ -133,6 +135,13 @@ describe("a record's page", function () {
     const text = await webview.locator('main').innerText();
     assert.match(text, /^Release process\s+Accepted ADR-5 .*Cited in 1 file\s+We ship every Tuesday\./);
     assert.doesNotMatch(text, /sidebar_position/);
+  });
+
+  it("has no label that another ADR has too, because that wouldn't open it", async () => {
+    await openRecord('Keep traces');
+    const text = await window.webview.locator('main').innerText();
+    assert.match(text, /^Keep traces\s+Accepted Decision /);
+    assert.doesNotMatch(text, /ADR-6/);
   });
 
   it('is cited by its title in a comment, but not in code', async () => {
