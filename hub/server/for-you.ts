@@ -82,15 +82,36 @@ export async function storeDoneMentions(context: UserContext, done: DoneMentions
   assertDone(done.mentions, findDoneMentions(context.engine.clients.table, name, Date.now()));
 }
 
-async function readLines({ engine }: HubContext, sequences: readonly number[], maxBytes: number) {
-  const lines: LogLine[] = [];
+/**
+ * Reads the entries' lines in the order of the log, because the replies of many entries share each of its blocks. If they
+ * don't fit into a response, the largest entries are left out whole.
+ */
+async function readEntryLines(
+  { engine }: HubContext,
+  sequencesByEntry: readonly (readonly number[])[],
+): Promise<{ readonly lines: readonly LogLine[]; readonly isComplete: boolean }> {
+  const entries = sequencesByEntry.map((sequences) => ({ sequences, lines: [] as LogLine[], bytes: 0 }));
+  const entriesBySequence = new Map(entries.flatMap((entry) => entry.sequences.map((sequence) => [sequence, entry])));
+  const sequences = [...entriesBySequence.keys()].sort((a, b) => a - b);
+
+  const keptEntries = new Set(entries);
   let bytes = 0;
   for await (const line of streamLines(engine, sequences)) {
+    const entry = entriesBySequence.get(line.sequence);
+    if (entry === undefined || !keptEntries.has(entry)) continue;
+    entry.lines.push(line);
+    entry.bytes += line.bytes.length;
     bytes += line.bytes.length;
-    if (bytes > maxBytes) return undefined;
-    lines.push(line);
+    if (bytes <= MAX_RESPONSE_BYTES) continue;
+
+    const largest = [...keptEntries].reduce((a, b) => (a.bytes > b.bytes ? a : b));
+    keptEntries.delete(largest);
+    largest.lines = [];
+    bytes -= largest.bytes;
   }
-  return { lines, bytes };
+
+  const lines = [...keptEntries].flatMap((entry) => entry.lines).sort((a, b) => a.sequence - b.sequence);
+  return { lines, isComplete: keptEntries.size === entries.length };
 }
 
 /** Responds with log lines, as `sync` does, so that the client stores and describes them like any others. */
@@ -110,21 +131,11 @@ export async function listUnsubscribed(
   };
   const subscription = { types, origins, since, project };
   const found = await context.getSearchIndex().listUnsubscribed(recipient, subscription, auth.getReadFilter(caller));
-
-  const lines: LogLine[] = [];
-  let more = found.hasMore;
-  let remainingBytes = MAX_RESPONSE_BYTES;
-  for (const sequences of found.sequencesByEntry) {
-    const entry = await readLines(context, sequences, remainingBytes);
-    if (entry === undefined) more = true;
-    lines.push(...(entry?.lines ?? []));
-    remainingBytes -= entry?.bytes ?? 0;
-  }
-  lines.sort((a, b) => a.sequence - b.sequence);
+  const { lines, isComplete } = await readEntryLines(context, found.sequencesByEntry);
 
   // Filter last, because an operator may have hidden an entry or changed the user's access meanwhile.
   const createFilter = () => createLineFilter({}, auth.getReadFilter(caller));
   const withheld = await feed.lineReader.findWithheldParents(createFilter(), lines);
   const entries = feed.lineReader.filterVisible(createFilter(), lines).map(parseStoredEntry);
-  return { kind: 'for_you', entries, withheld, more, indexing: found.isIncomplete };
+  return { kind: 'for_you', entries, withheld, more: found.hasMore || !isComplete, indexing: found.isIncomplete };
 }

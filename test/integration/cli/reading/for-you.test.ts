@@ -352,6 +352,27 @@ describe('For you', function () {
     await operate(hub, 'client', 'grant', 'lou', '--origins', 'web');
     assert.doesNotMatch(await ask(), /pelican/);
   });
+
+  it('leaves out the unsubscribed entries that are too large to send, and says so', async () => {
+    const user = await join(hub, 'una', 'booth');
+    await user.print('connection', 'subscribe', 'task');
+    await share(ada, 'for-una', '@una, is the booth open?');
+    await withSession(projectSession(ada, 'shop'), async (session) => {
+      for (let version = 0; version < 5; version++) {
+        const content = `Large\n\n@una, is this too long?\n\n${`Version ${version}. `.repeat(80_000)}End.`;
+        const supersedes = version === 0 ? {} : { supersedes: `large-${version - 1}` };
+        const timestamp = new Date().toISOString();
+        const entry = { id: `large-${version}`, type: 'learning', content, timestamp, ...supersedes } as const;
+        assert.doesNotMatch(JSON.stringify(await session.publish([entry])), /error/);
+      }
+    });
+    await ada.print('reply', 'for-una', '@una, and on Sundays?');
+
+    const { stdout, stderr } = await user.run('feed');
+    assert.match(stdout, /and on Sundays\?/);
+    assert.doesNotMatch(stdout, /too long/);
+    assert.match(stderr, /too many to fetch/);
+  });
 });
 
 for (const engine of ['one node', ...ENGINES] as const)
