@@ -111,7 +111,7 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     (run: Parameters<typeof withEntry>[0]): CommandHandler =>
     (...args) => {
       // The keybinding for the feed's rows passes this word.
-      if (args[0] === 'row') return withEntry(run)();
+      if (args[0] === 'row') return withEntry(run)(app.view.selectedRow);
       const page = args.length === 0 ? findActivePage() : undefined;
       return page === undefined ? withEntry(run)(...args) : withEntry(run)(page);
     };

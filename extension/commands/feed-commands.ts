@@ -50,6 +50,8 @@ function findFetchedUpdate({ rules }: App, root: string, origin: string): RuleTa
 export async function openEntry(app: App, { source, entry, needsUpdate }: SelectedEntry): Promise<void> {
   const target = needsUpdate === true ? findFetchedUpdate(app, source, entry.origin) : undefined;
   const uri = entryUri(source, entry);
+  const noteSequence = app.view.model.findFirstUnreadReply(source, entry);
+  if (noteSequence !== undefined) setPlace(uri, { noteSequence });
   if (target === undefined) await showEntry(uri, true);
   else void vscode.commands.executeCommand('ctxHub.reviewRuleUpdate', { target });
   completeWalkthroughStep(app, 'read');

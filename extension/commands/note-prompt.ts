@@ -21,8 +21,9 @@ function findProblem(text: string): string | undefined {
 
 export function describeUnsentNote(error: unknown, noun: 'note' | 'reply'): string {
   const isOffline = error instanceof HubError && error.code === 'unreachable';
-  const problem = isOffline ? `The hub is offline, so your ${noun} wasn't sent.` : getErrorMessage(error);
-  return `${problem} Your text is kept.`;
+  if (isOffline) return `The hub is offline, so your ${noun} wasn't sent. Your text is kept.`;
+  // The error comes last, because it may end with a command.
+  return `Your ${noun} wasn't sent. Your text is kept. ${getErrorMessage(error)}`;
 }
 
 /** Nothing is queued, so the text stays in the prompt until the hub has it. */

@@ -24,6 +24,8 @@ export const CONVERSATION_COMMANDS = {
 
 export const CONVERSATION_ID = 'conversation';
 
+export const getNoteId = (sequence: number): string => `note-${sequence}`;
+
 /** How many unread replies a card shows. Its page has the others. */
 const MAX_CARD_REPLIES = 5;
 
@@ -41,7 +43,7 @@ function renderNote(note: Note, actions = ''): string {
   const heading = `<p class="writer muted"><strong>${escapeHtml(describeNote(note))}</strong>${time}${actions}</p>`;
   const text =
     note.text === '' ? '' : `<div class="remark-text" dir="auto">${printHtml(buildNoteText(note), printCode)}</div>`;
-  return `<div class="remark${note.isOpen ? ' open-flag' : ''}">${heading}${text}</div>`;
+  return `<div class="remark${note.isOpen ? ' open-flag' : ''}" id="${getNoteId(note.sequence)}">${heading}${text}</div>`;
 }
 
 export function renderUnreadReplies(replies: readonly Note[]): string {

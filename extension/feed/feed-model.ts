@@ -187,7 +187,7 @@ const NEW_SOURCE: FeedSource = {
 
 /** Counting the batches stops here until the user loads more, because each entry has to be read from the cache. */
 const SCAN_PAGE_SIZE = 10_000;
-const CONCERN_ORDER = ['reply', 'mention', 'answer', 'flag', 'proposal'] as const;
+const CONCERN_ORDER = ['mention', 'reply', 'answer', 'flag', 'proposal'] as const;
 /** The group name that means the whole feed in {@link FeedModel.addPage}. */
 export const WHOLE_FEED = 'feed';
 
@@ -310,10 +310,18 @@ export class FeedModel {
     return this.listLoadedRows().some((row) => this.isDeferred(row));
   }
 
-  /** The shared entries under "For you", each once. Those that only have to be read come first. */
+  /** The shared entries under "For you", each once. Mentions come first, because someone waits for an answer. */
   get forYouRows(): readonly EntryRow[] {
     this.concernRows ??= this.listConcernRows();
     return this.concernRows;
+  }
+
+  /** Finds the position in the log of the oldest unread reply for the user on an entry. */
+  findFirstUnreadReply(source: SourceId, { origin, id }: Pick<EntryName, 'origin' | 'id'>): number | undefined {
+    const row = this.listReplyRows(source).find(
+      ({ entry }) => entry.origin === origin && [entry.id, entry.first_id].includes(id),
+    );
+    return row?.replies?.[0]?.sequence;
   }
 
   /** The last position that each source has loaded. */

@@ -106,8 +106,10 @@ export class FeedView implements vscode.Disposable {
     },
   });
   private readonly redrawThrottle = throttle(REDRAW_THROTTLE_MS, () => this.redraw());
-  /** The entry that was selected last, here or in the Projects view. */
+  /** The entry that was selected last, here or in another view. */
   selected: SelectedEntry | undefined;
+  /** The entry that is selected here. Choosing its row again isn't reported, so `selected` may be another one. */
+  selectedRow: SelectedEntry | undefined;
   private readonly queryEmitter = new vscode.EventEmitter<void>();
   /** Fires when other rows have to be loaded, for example because the user has expanded an import. */
   readonly onDidChangeQuery = this.queryEmitter.event;
@@ -138,9 +140,13 @@ export class FeedView implements vscode.Disposable {
       this.changeEmitter,
       this.queryEmitter,
       this.drawEmitter,
-      this.tree.onDidChangeSelection(({ selection }) => this.select(selection)),
-      // VS Code reports an empty selection for a click during a redraw, so that doesn't mean that the user is done.
-      this.tree.onDidChangeSelection(({ selection }) => selection.length > 0 && this.setDeferring(true)),
+      this.tree.onDidChangeSelection(({ selection }) => {
+        // VS Code reports an empty selection for a click during a redraw, so that doesn't mean that the user is done.
+        if (selection.length === 0) return;
+        this.select(selection);
+        this.selectedRow = this.selected;
+        this.setDeferring(true);
+      }),
       this.tree.onDidCollapseElement(({ element }) => this.setExpanded(element, false)),
       this.tree.onDidExpandElement(({ element }) => this.setExpanded(element, true)),
       this.tree.onDidChangeVisibility(({ visible }) => {

@@ -11,6 +11,8 @@ import type { ReadingProject } from './entry-reader';
 export interface ConversationPlace extends PagePlace {
   /** Set once the user has asked for more than the newest notes. */
   readonly showsAllNotes?: boolean | undefined;
+  /** The position in the log of the note to start at. */
+  readonly noteSequence?: number | undefined;
 }
 
 /** Returns the name under which a project's user writes notes. */

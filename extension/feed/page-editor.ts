@@ -9,7 +9,7 @@ import { coalesce } from '../common/coalesce';
 import { toTabName } from '../common/safe-text';
 import { throttle } from '../common/throttle';
 import type { WorkspaceProjects } from '../project/projects';
-import { CONVERSATION_ID } from './conversation-html';
+import { CONVERSATION_ID, getNoteId } from './conversation-html';
 import { type PageContent, renderPageHtml } from './entry-page-html';
 import { createEntryLoader } from './entry-renderer';
 import { ENTRY_PAGE_EDITOR } from './entry-uri';
@@ -29,16 +29,28 @@ function findAnchorId(markdown: string, heading: string): string {
   return toAnchorId(section?.anchor ?? heading);
 }
 
+function findAnchor(
+  { heading, showsAllNotes, noteSequence }: RequestedPlace,
+  { parts }: PageContent,
+  html: string,
+): string | undefined {
+  if (showsAllNotes === true) return CONVERSATION_ID;
+  if (noteSequence === undefined) return heading && findAnchorId(parts.body.text, heading);
+  // If the note is older than those on the page, the conversation starts with a link to show it.
+  const noteId = getNoteId(noteSequence);
+  return html.includes(`id="${noteId}"`) ? noteId : CONVERSATION_ID;
+}
+
 /** Tells the page's script where to scroll to. An entry's own HTML can't contain this tag. */
-function renderPlace({ heading, showsAllNotes, request }: RequestedPlace, { parts }: PageContent): string {
-  const anchor = showsAllNotes === true ? CONVERSATION_ID : heading && findAnchorId(parts.body.text, heading);
-  return `<data id="place" data-anchor="${escapeHtml(anchor ?? '')}" data-request="${request}"></data>`;
+function renderPlace(place: RequestedPlace, page: PageContent, html: string): string {
+  const anchor = findAnchor(place, page, html) ?? '';
+  return `<data id="place" data-anchor="${escapeHtml(anchor)}" data-request="${place.request}"></data>`;
 }
 
 async function renderPage(page: PageContent | string, place: RequestedPlace | undefined): Promise<string> {
   if (typeof page === 'string') return `<p>${textToHtml(page)}</p>`;
   const html = await renderPageHtml(page.parts, page.links, highlightCode);
-  return place === undefined ? html : html.replace('</main>', () => `${renderPlace(place, page)}</main>`);
+  return place === undefined ? html : html.replace('</main>', () => `${renderPlace(place, page, html)}</main>`);
 }
 
 function showPage(projects: WorkspaceProjects, uri: vscode.Uri, panel: vscode.WebviewPanel, dist: vscode.Uri): void {

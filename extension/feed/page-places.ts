@@ -1,5 +1,5 @@
 /**
- * Stores the line or heading at which a link or a search wants a page to open. That isn't part of the page's URI,
+ * Stores the line, heading or note at which a link or a search wants a page to open. That isn't part of the page's URI,
  * because VS Code would then open another tab for each position.
  */
 
@@ -21,10 +21,10 @@ export const onDidChangePlace = changeEmitter.event;
 export const getPlace = (uri: vscode.Uri): RequestedPlace | undefined => places.get(uri.toString());
 
 /** Call this before opening the page. Without a place, an open page stays where it is. */
-export function setPlace(uri: vscode.Uri, { line, heading, showsAllNotes }: ConversationPlace): void {
+export function setPlace(uri: vscode.Uri, { line, heading, showsAllNotes, noteSequence }: ConversationPlace): void {
   const key = uri.toString();
-  if (line !== undefined || heading !== undefined || showsAllNotes === true)
-    places.set(key, { line, heading, showsAllNotes, request: randomUUID() });
+  if (line !== undefined || heading !== undefined || showsAllNotes === true || noteSequence !== undefined)
+    places.set(key, { line, heading, showsAllNotes, noteSequence, request: randomUUID() });
   else if (!places.delete(key)) return;
   changeEmitter.fire(key);
 }

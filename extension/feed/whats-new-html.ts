@@ -39,6 +39,7 @@ const KEY_HINTS = [
   ['<kbd>J</kbd> <kbd>K</kbd>', 'move'],
   ['<kbd>Enter</kbd>', 'open'],
   ['<kbd>R</kbd>', 'reply'],
+  ['<kbd>D</kbd>', 'done'],
   ['<kbd>M</kbd>', 'mark as read'],
   ['<kbd>F</kbd>', 'flag'],
   ['<kbd>A</kbd>', 'answer'],

@@ -2,6 +2,7 @@
 
 import { MINUTE_MS } from '../../core/base/units';
 import type { MentionNotice } from '../../core/client/operations/checkout';
+import { getPersonName } from '../../core/model/entry/entry';
 import { DISMISS_ACTION, showWarning } from '../common/vscode-helpers';
 import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
@@ -15,12 +16,13 @@ interface LoadedNames {
 /** Names are needed on each key, so they are kept for a while. */
 const loadedNames = new WeakMap<Project, LoadedNames>();
 
-async function loadNames({ paths }: Project): Promise<readonly string[]> {
+async function loadNames({ paths, connection }: Project): Promise<readonly string[]> {
   const checkout = await openEditorCheckout(paths);
-  return checkout.listUserNames();
+  const names = await checkout.listUserNames();
+  return names.filter((name) => name !== getPersonName(connection?.client ?? ''));
 }
 
-/** Lists the users that the project's texts can mention. After a failure, the list is empty, since it is only a help. */
+/** Lists the other users that the project's texts can mention. After a failure, the list is empty, since it is only a help. */
 export function listUserNames(project: Project): Promise<readonly string[]> {
   const hubId = project.connection?.hubId;
   const loaded = loadedNames.get(project);

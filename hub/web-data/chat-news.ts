@@ -203,7 +203,10 @@ class ChatNewsScan {
     return news;
   }
 
-  /** As under For you, a reply is for the entry's author, and for the users who have replied or flagged before. */
+  /**
+   * A reply is for the entry's author, and for the users who have replied or flagged before. Unlike under For you, a
+   * project's users don't stand in for its mirror, because a chat would ping them all.
+   */
   private describeNotes(lifecycle: Lifecycle, newNotes: readonly NoteRow[]): ChatNews[] {
     const entry = toPostedEntry(lifecycle);
     const { author = '' } = lifecycle.fields;

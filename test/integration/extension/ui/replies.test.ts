@@ -11,6 +11,7 @@ import { removeTempDirs, until } from '../../../support/processes';
 import { type CliProject, connect, newProject, projectAt } from '../../../support/projects';
 import { story } from '../../../support/story';
 import { json, output } from '../../../support/two-clones';
+import { formatAdr } from '../../../support/upstream';
 import { Driver } from '../support/driver';
 import { shareEntry } from '../support/new-decision';
 import { writeReply } from '../support/reply-box';
@@ -57,6 +58,7 @@ story('replies in the editor', function () {
   const benches: Workbench[] = [];
   let hub: HubProcess;
   let ada: Driver;
+  let adasFolder: string;
   let bob: Driver;
   let cy: CliProject;
   let dan: CliProject;
@@ -80,6 +82,7 @@ story('replies in the editor', function () {
     await connect(cy, hub, ['--client', 'cy@desk']);
     await connect(dan, hub, ['--client', 'dan@desk']);
     ada = await openEditor('shop', 'ada');
+    adasFolder = path.join(benches[0]?.dir ?? assert.fail(), 'shop');
     bob = await openEditor('billing', 'bob');
   });
 
@@ -195,5 +198,32 @@ story('replies in the editor', function () {
     await writeReply(ada, 'Thanks, @bob and @nobody.');
     await ada.row(TITLE).filter({ hasText: '23 replies' }).waitFor();
     await ada.status(/Replied.*bob/);
+  });
+
+  it('opens an entry at its first unread reply', async () => {
+    await ada.palette('Close All Editors', 'View');
+    const longText = 'More on that.\n\n'.repeat(40);
+    for (const start of ['First', 'Second']) await output(cy, 'reply', '1', `${start} answer.\n\n${longText}`);
+    await ada.clickRow(ada.row(TITLE).filter({ hasText: 'Second answer' }));
+    const reply = conversation(ada).getByText('First answer.');
+    await until('the reply is at the top', async () => {
+      const { y = Infinity } = (await reply.boundingBox()) ?? {};
+      return y > 0 && y < 200;
+    });
+  });
+
+  it("replies to the feed's row although another view's selection has changed since", async () => {
+    fs.mkdirSync(path.join(adasFolder, 'docs/adr'), { recursive: true });
+    fs.writeFileSync(path.join(adasFolder, 'docs/adr/0001-cron.md'), formatAdr('Use cron'));
+    await ada.viewRow('ADRs', 'Use cron').waitFor();
+    await ada.clickRow(TITLE);
+    await ada.openFile('0001-cron.md');
+    await ada.viewRow('ADRs', 'Use cron').and(ada.page.locator('.selected')).waitFor();
+
+    await ada.clickRow(TITLE);
+    await ada.page.keyboard.press('r');
+    await writeReply(ada, 'This is about the keys.');
+    await conversation(ada).locator('.remark', { hasText: 'about the keys' }).waitFor();
+    assert.match(await output(cy, 'show', '1'), /about the keys/);
   });
 });

@@ -252,6 +252,19 @@ describe('feed model', () => {
     assert.deepEqual(listForYou(), ['flag 0']);
   });
 
+  it('lists a mention above any number of replies', () => {
+    const [asking, discussed] = [entry(1), entry(2)] as const;
+    const reply = { sequence: 3, kind: 'reply', client: 'bob@desk', at: '', text: 'Yes', isOpen: false } as const;
+    const mention = { sequence: 1, at: '', name: 'ada', client: 'bob@desk', versionIds: [asking.id] };
+    const model = new FeedModel(10);
+    const replied = [{ entry: discussed, replies: [reply] }];
+    model.setReadState('a', { ...NOTHING_READ, replied, mentioned: [{ entry: asking, mentions: [mention] }] });
+    assert.deepEqual(
+      model.forYouRows.map(({ concern }) => concern?.kind),
+      ['mention', 'reply'],
+    );
+  });
+
   it('loads again after a change of the read mark only if that moves rows', () => {
     const model = createModel(entry(1), entry(2));
     model.holdUnreadRows();
