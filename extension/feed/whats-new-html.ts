@@ -40,10 +40,10 @@ const KEY_HINTS = [
   ['<kbd>Enter</kbd>', 'open'],
   ['<kbd>R</kbd>', 'reply'],
   ['<kbd>D</kbd>', 'done'],
-  ['<kbd>M</kbd>', 'mark as read'],
+  ['<kbd>M</kbd>', 'mark read'],
   ['<kbd>F</kbd>', 'flag'],
   ['<kbd>A</kbd>', 'answer'],
-  ['<kbd>.</kbd>', 'more actions'],
+  ['<kbd>.</kbd>', 'more'],
 ] as const;
 
 const countEntries = (count: number, adjective: string): string =>
