@@ -1,15 +1,3 @@
-/** Calls back once for all changes within `delayMs` of the first one, at the end of that time. */
-export function gather(delayMs: number, callback: () => void): ReturnType<typeof throttle> {
-  let timer: NodeJS.Timeout | undefined;
-  const changed = (): void => {
-    timer ??= setTimeout(() => {
-      timer = undefined;
-      callback();
-    }, delayMs);
-  };
-  return { changed, close: () => clearTimeout(timer) };
-}
-
 /** Throttles a callback. The first call runs immediately, and further calls within `intervalMs` are batched. */
 export function throttle(
   intervalMs: number,

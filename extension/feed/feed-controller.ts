@@ -6,6 +6,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
 import { getErrorMessage, onHubError } from '../../core/base/errors';
+import { gather } from '../../core/base/gather';
 import { SerialQueue } from '../../core/base/serial-queue';
 import { listHideNotices, loadReadMark, markHideNotices } from '../../core/client/cache/read-marks';
 import {
@@ -23,7 +24,7 @@ import type { Mention } from '../../core/model/lifecycle/audience';
 import type { HideNotice } from '../../core/model/protocol/responses';
 import { coalesce } from '../common/coalesce';
 import { toMessageText } from '../common/safe-text';
-import { gather, throttle } from '../common/throttle';
+import { throttle } from '../common/throttle';
 import { setContext } from '../common/vscode-helpers';
 import { computeFeedState, getCachedNotice, getOfflineReason, isSending } from '../project/connection-status';
 import type { Project } from '../project/project';

@@ -2,6 +2,7 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
+import { gather } from '../../base/gather';
 
 /** The debounce interval, so that a burst of events is reported as one change. */
 const DEBOUNCE_MS = 50;
@@ -23,32 +24,28 @@ export function getFileStamp(file: string): string {
 export function watchFiles(files: readonly string[], onChange: () => void): () => void {
   const readStamps = (): string => files.map(getFileStamp).join();
   let lastStamps = readStamps();
-  let debounceTimer: NodeJS.Timeout | undefined;
-  const scheduleCheck = (): void => {
-    debounceTimer ??= setTimeout(() => {
-      debounceTimer = undefined;
-      const currentStamps = readStamps();
-      if (currentStamps === lastStamps) return;
-      lastStamps = currentStamps;
-      onChange();
-    }, DEBOUNCE_MS).unref();
-  };
+  const events = gather(DEBOUNCE_MS, () => {
+    const currentStamps = readStamps();
+    if (currentStamps === lastStamps) return;
+    lastStamps = currentStamps;
+    onChange();
+  });
 
   const watchers: fs.FSWatcher[] = [];
   for (const folder of new Set(files.map((file) => path.dirname(file)))) {
     try {
-      const watcher = fs.watch(folder, { persistent: false }, scheduleCheck);
+      const watcher = fs.watch(folder, { persistent: false }, events.changed);
       watcher.on('error', () => watcher.close());
       watchers.push(watcher);
     } catch {
       // The folder doesn't exist yet, or the watch limit was reached. Polling still detects changes.
     }
   }
-  const pollTimer = setInterval(scheduleCheck, POLL_MS).unref();
+  const pollTimer = setInterval(events.changed, POLL_MS).unref();
 
   return () => {
     clearInterval(pollTimer);
-    clearTimeout(debounceTimer);
+    events.close();
     for (const watcher of watchers) watcher.close();
   };
 }

@@ -216,7 +216,8 @@ for (const engine of ENGINES)
       if (!fullScale) await nodes.skipSilence();
       const check = async (): Promise<boolean> => {
         const served = await searchThroughProxy();
-        assert.match(served, /shop\/a shop\/key .*web\/a/);
+        const warnings = nodes.running.map(({ hub }) => hub.process.stderr()).join('\n');
+        assert.match(served, /shop\/a shop\/key .*web\/a/, `A node serves "${served}".\n${warnings}`);
         assert.doesNotMatch(served, /hidden|redacted|moved|off|removed/);
         return served === 'api/a shop/a shop/key shop/new web/a';
       };

@@ -1,7 +1,8 @@
 /** Update throttling. */
 
 import assert from 'node:assert/strict';
-import { gather, throttle } from '../../../../extension/common/throttle';
+import { gather } from '../../../../core/base/gather';
+import { throttle } from '../../../../extension/common/throttle';
 import { until } from '../../../support/processes';
 
 describe('throttling', () => {
