@@ -27,7 +27,7 @@ import { planAdoption } from './adoption-changes';
 import { containsNewestVersion } from './committed-version';
 import { describePrivateItems, type ProjectItem } from './project-item';
 import type { ProjectStates } from './project-states';
-import { findLastChange, readRuleHistory } from './rule-history';
+import { findIntroduction, readRuleHistory } from './rule-history';
 import { readRuleStates } from './rule-states';
 import { isWithheldRule, readRuleVersions, toRuleText } from './rule-versions';
 
@@ -112,12 +112,12 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
     if (newestVersion === undefined || editedRuleIds.has(ruleId)) return true;
     if (isOutdated) return false;
     if (newestVersion.client === connection.client || (await hasHadVersion(ruleId, newestVersion))) return true;
-    // A teammate may have shared a correction that this user's clone doesn't have yet. Only a later change of this rule
-    // replaces it.
-    const lastChange = findLastChange((await readHistory())?.get(ruleId) ?? []);
+    // A teammate may have shared a correction that this user's clone doesn't have yet. Only a text that was written
+    // later replaces it.
+    const introduction = findIntroduction((await readHistory())?.get(ruleId) ?? []);
     return (
-      lastChange !== undefined &&
-      Date.parse(newestVersion.received_at) < (await readCommitTime(root, lastChange.commit))
+      introduction !== undefined &&
+      Date.parse(newestVersion.received_at) < (await readCommitTime(root, introduction.commit))
     );
   };
 

@@ -113,7 +113,12 @@ describe('drafts of rules (needs Git)', () => {
       const { ada, bob } = await setUp();
       git(ada, 'commit', '-qm', 'unrelated', '--allow-empty');
       git(ada, 'switch', '-q', 'main');
-      await shareEdit(ada, 'edited_x', 'walrus');
+      await shareEdit(ada, 'edited_x', 'otter');
+      // Git then lists the older text between two commits that have the newer one.
+      git(ada, 'switch', '-q', 'try');
+      git(ada, 'merge', '-q', '--no-edit', 'main');
+      git(ada, 'switch', '-q', 'main');
+      await shareEdit(ada, 'otter', 'walrus');
       git(ada, 'push', '-q');
       git(bob, 'pull', '-q');
       await shareEdit(bob, 'walrus', 'penguin');
