@@ -92,7 +92,7 @@ async function readEntryLines(
 ): Promise<{ readonly lines: readonly LogLine[]; readonly isComplete: boolean }> {
   const entries = sequencesByEntry.map((sequences) => ({ sequences, lines: [] as LogLine[], bytes: 0 }));
   const entriesBySequence = new Map(entries.flatMap((entry) => entry.sequences.map((sequence) => [sequence, entry])));
-  const sequences = [...entriesBySequence.keys()].sort((a, b) => a - b);
+  const sequences = new Set([...entriesBySequence.keys()].sort((a, b) => a - b));
 
   const keptEntries = new Set(entries);
   let bytes = 0;
@@ -106,6 +106,7 @@ async function readEntryLines(
 
     const largest = [...keptEntries].reduce((a, b) => (a.bytes > b.bytes ? a : b));
     keptEntries.delete(largest);
+    for (const sequence of largest.sequences) sequences.delete(sequence);
     largest.lines = [];
     bytes -= largest.bytes;
   }

@@ -152,13 +152,19 @@ export async function* readPages(
 /** Limits memory use, because each line may be large. */
 const LINES_PER_READ = 64;
 
-/** Like {@link LogReader.readLines}, for any number of lines. */
+/** Like {@link LogReader.readLines}, for any number of lines. It takes the numbers only as it needs them. */
 export async function* streamLines(
   log: Pick<LogReader, 'readLines'>,
-  sequences: readonly number[],
+  sequences: Iterable<number>,
 ): AsyncGenerator<LogLine> {
-  for (let start = 0; start < sequences.length; start += LINES_PER_READ)
-    yield* await log.readLines(sequences.slice(start, start + LINES_PER_READ));
+  let batch: number[] = [];
+  for (const sequence of sequences) {
+    batch.push(sequence);
+    if (batch.length < LINES_PER_READ) continue;
+    yield* await log.readLines(batch);
+    batch = [];
+  }
+  if (batch.length > 0) yield* await log.readLines(batch);
 }
 
 export const parseStoredEntry = ({ bytes }: Pick<LogLine, 'bytes'>): StoredEntry =>
