@@ -12,7 +12,7 @@ import { listCopyTargets, type SelectedEntry } from '../feed/entry-actions';
 import { readEntry } from '../feed/entry-reader';
 import { entryUri, findTab, MISSING_ENTRY_MESSAGE, parseEntryUri, showEntry } from '../feed/entry-uri';
 import type { UnreadGroupNode } from '../feed/feed-view';
-import { setPlace } from '../feed/page-places';
+import { getPlace, setPlace } from '../feed/page-places';
 import { openEditorCheckout } from '../project/open-checkout';
 import type { RuleTarget } from '../rules/rule-rows';
 import { copyLocally } from '../share/local-entry';
@@ -51,7 +51,7 @@ export async function openEntry(app: App, { source, entry, needsUpdate }: Select
   const target = needsUpdate === true ? findFetchedUpdate(app, source, entry.origin) : undefined;
   const uri = entryUri(source, entry);
   const noteSequence = app.view.model.findFirstUnreadReply(source, entry);
-  if (noteSequence !== undefined) setPlace(uri, { noteSequence });
+  if (noteSequence !== undefined) setPlace(uri, { noteSequence, showsAllNotes: getPlace(uri)?.showsAllNotes });
   if (target === undefined) await showEntry(uri, true);
   else void vscode.commands.executeCommand('ctxHub.reviewRuleUpdate', { target });
   completeWalkthroughStep(app, 'read');

@@ -34,11 +34,12 @@ function findAnchor(
   { parts }: PageContent,
   html: string,
 ): string | undefined {
-  if (showsAllNotes === true) return CONVERSATION_ID;
-  if (noteSequence === undefined) return heading && findAnchorId(parts.body.text, heading);
-  // If the note is older than those on the page, the conversation starts with a link to show it.
-  const noteId = getNoteId(noteSequence);
-  return html.includes(`id="${noteId}"`) ? noteId : CONVERSATION_ID;
+  if (noteSequence !== undefined) {
+    // If the note is older than those on the page, the conversation starts with a link to show it.
+    const noteId = getNoteId(noteSequence);
+    return html.includes(`id="${noteId}"`) ? noteId : CONVERSATION_ID;
+  }
+  return showsAllNotes === true ? CONVERSATION_ID : heading && findAnchorId(parts.body.text, heading);
 }
 
 /** Tells the page's script where to scroll to. An entry's own HTML can't contain this tag. */

@@ -74,7 +74,7 @@ html { scroll-padding: 110px 0 56px; }
 .start-bar h2 { margin: 0; font-size: 1.2em; }
 .start-bar button { margin-left: auto; }
 
-.hint { position: sticky; bottom: 0; z-index: 2; display: flex; gap: 18px; justify-content: center; padding: 7px 0; overflow: hidden; font-size: 0.92em; white-space: nowrap; background: var(--vscode-editor-background); }
+.hint { position: sticky; bottom: 0; z-index: 2; display: flex; gap: 14px; justify-content: center; padding: 7px 0; overflow: hidden; font-size: 0.92em; white-space: nowrap; background: var(--vscode-editor-background); }
 .hint kbd { padding: 0 5px; border: 1px solid var(--rule); border-radius: 4px; font: inherit; color: inherit; background: none; box-shadow: none; vertical-align: baseline; }
 .empty { padding-top: 18vh; text-align: center; }
 .empty h2 { margin: 16px 0 4px; font-size: 1.3em; }
