@@ -6,7 +6,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
 import { getErrorMessage, onHubError } from '../../core/base/errors';
-import { gather } from '../../core/base/gather';
 import { SerialQueue } from '../../core/base/serial-queue';
 import { listHideNotices, loadReadMark, markHideNotices } from '../../core/client/cache/read-marks';
 import {
@@ -18,6 +17,7 @@ import {
   markReadUpTo,
   undoMarking,
 } from '../../core/client/catalog/user-feed';
+import { gather } from '../../core/machine/gather';
 import { entryKey, type EntryName } from '../../core/model/entry/entry';
 import { type ArrivedEntry, EVERYTHING_READ, type ReadMark } from '../../core/model/entry/read-mark';
 import type { Mention } from '../../core/model/lifecycle/audience';
