@@ -23,7 +23,7 @@ export function describeUnsentNote(error: unknown, noun: 'note' | 'reply'): stri
   const isOffline = error instanceof HubError && error.code === 'unreachable';
   if (isOffline) return `The hub is offline, so your ${noun} wasn't sent. Your text is kept.`;
   // The error comes last, because it may end with a command.
-  return `Your ${noun} wasn't sent. Your text is kept. ${getErrorMessage(error)}`;
+  return `Your text is kept. ${getErrorMessage(error)}`;
 }
 
 /** Nothing is queued, so the text stays in the prompt until the hub has it. */

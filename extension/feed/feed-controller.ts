@@ -17,7 +17,7 @@ import {
   markReadUpTo,
   undoMarking,
 } from '../../core/client/catalog/user-feed';
-import { gather } from '../../core/machine/gather';
+import { gather } from '../../core/machine/files/gather';
 import { entryKey, type EntryName } from '../../core/model/entry/entry';
 import { type ArrivedEntry, EVERYTHING_READ, type ReadMark } from '../../core/model/entry/read-mark';
 import type { Mention } from '../../core/model/lifecycle/audience';

@@ -2,7 +2,7 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { gather } from '../gather';
+import { gather } from './gather';
 
 /** The debounce interval, so that a burst of events is reported as one change. */
 const DEBOUNCE_MS = 50;

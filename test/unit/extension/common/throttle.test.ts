@@ -1,7 +1,7 @@
 /** Update throttling. */
 
 import assert from 'node:assert/strict';
-import { gather } from '../../../../core/machine/gather';
+import { gather } from '../../../../core/machine/files/gather';
 import { throttle } from '../../../../extension/common/throttle';
 import { until } from '../../../support/processes';
 
