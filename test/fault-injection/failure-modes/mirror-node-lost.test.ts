@@ -216,8 +216,9 @@ for (const engine of ENGINES)
       if (!fullScale) await nodes.skipSilence();
       const check = async (): Promise<boolean> => {
         const served = await searchThroughProxy();
-        const warnings = nodes.running.map(({ hub }) => hub.process.stderr()).join('\n');
-        assert.match(served, /shop\/a shop\/key .*web\/a/, `A node serves "${served}".\n${warnings}`);
+        // A takeover gives a mirror a new ID. Until a node has loaded that, it says that it couldn't search the project.
+        assert.match(served, /shop\/a shop\/key|\?shop/);
+        assert.match(served, /web\/a|\?web/);
         assert.doesNotMatch(served, /hidden|redacted|moved|off|removed/);
         return served === 'api/a shop/a shop/key shop/new web/a';
       };
