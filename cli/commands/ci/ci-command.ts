@@ -20,7 +20,7 @@ Examples:
   $ ctx ci setup --connect --follow platform
   $ ctx ci setup --follow https://example.org/standards.git --host gitlab
   $ ctx ci setup --host gitea --runs-on self-hosted
-  $ ctx ci setup services/api --from acme/ctx-hub@v0.14.0`;
+  $ ctx ci setup services/api --from acme/ctx-hub@v0.15.0`;
 
 const CHECK_HELP = `
 Checks the pull request against the project's rules, and keeps one comment up
