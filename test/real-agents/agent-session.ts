@@ -36,7 +36,7 @@ let cache: string | undefined;
 
 function createEnv(home: string, withoutCtx: boolean): Record<string, string> {
   const bin = tempDir('ctx-bin');
-  // ctx runs on the same version of Node.js as the tests. The PATH has the version that Gemini CLI needs.
+  fs.symlinkSync(process.execPath, path.join(bin, 'node'));
   const variables = Object.entries(CACHED_CODE).map(([name, value]) => `export ${name}='${value}'\n`);
   const launcher = `#!/bin/sh\n${variables.join('')}exec '${process.execPath}' '${CTX}' "$@"\n`;
   if (!withoutCtx) fs.writeFileSync(path.join(bin, 'ctx'), launcher, { mode: 0o755 });

@@ -4,7 +4,7 @@
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { HubError } from '../../core/base/errors';
 import { addEntry } from '../../core/client/project/context-file';
 import { copyEntryToInput } from '../../core/model/context-files/entry-input';
@@ -53,7 +53,7 @@ describe('T21: a copied entry', () => {
     });
   }
 
-  it("contains only ctx's own comment, however comment fragments are combined", () => {
+  it("contains only ctx's own comment, however comment fragments are combined", async () => {
     const parts = [
       '<!--',
       '-->',
@@ -71,7 +71,7 @@ describe('T21: a copied entry', () => {
       '```',
       '**B**: ',
     ];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...ENTRY_TYPES), fc.array(fc.constantFrom(...parts)), (type, chosen) => {
         const content = normalizeContent(`T ${chosen.join('')}`);
         let text: string;

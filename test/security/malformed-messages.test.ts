@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { MAX_CONTENT_BYTES, MAX_FRAME_BYTES } from '../../core/base/limits';
 import { encodePublish } from '../../core/model/protocol/responses';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';
@@ -275,7 +275,7 @@ describe('malformed messages', () => {
       fc.string({ unit: 'binary', maxLength: 8 }),
     );
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.array(piece, { maxLength: 12 }), { maxLength: 30 }), async (texts) => {
+      fc.property(fc.array(fc.array(piece, { maxLength: 12 }), { maxLength: 30 }), async (texts) => {
         const fuzzed = await session();
         for (const pieces of texts) fuzzed.sendText(pieces.join('').toWellFormed());
         fuzzed.send({ kind: 'status', request: 999 });

@@ -4,7 +4,7 @@
  */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { marked } from 'marked';
 import type { StoredEntry } from '../../core/model/entry/entry';
 import { renderUntrustedEntry, escapeInvisible } from '../../core/model/entry/untrusted-text';
@@ -93,8 +93,8 @@ describe('untrusted Markdown', function () {
     for (const { content } of HOSTILE_ENTRIES) checkInert(content);
   });
 
-  it('stays inert for any combination of Markdown fragments', () => {
-    fc.assert(
+  it('stays inert for any combination of Markdown fragments', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.constantFrom(...PARTS), { maxLength: 40 }), (chosen) => checkInert(chosen.join(''))),
       { numRuns: scaled(200, 20_000) },
     );
@@ -180,12 +180,12 @@ describe('untrusted Markdown', function () {
     const texts = fc
       .array(fc.constantFrom(...PARTS, ...PAGE_PARTS), { maxLength: 40 })
       .map((chosen) => chosen.join(''));
-    await fc.assert(fc.asyncProperty(texts, checkText), { numRuns: scaled(200, 20_000) });
+    await fc.assert(fc.property(texts, checkText), { numRuns: scaled(200, 20_000) });
   });
 
-  it('an editor document stays inert and shows all of the text', () => {
+  it('an editor document stays inert and shows all of the text', async () => {
     for (const { content } of HOSTILE_ENTRIES) checkDocument(content);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.constantFrom(...PARTS), { maxLength: 40 }), (chosen) => checkDocument(chosen.join(''))),
       { numRuns: scaled(200, 20_000) },
     );

@@ -1,6 +1,6 @@
 /** Generates `.context` files in which one part often changes the meaning of another. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 export const DECISIONS = [
   '## [2026-06-01-120000] June\n\nText.\n\n---',

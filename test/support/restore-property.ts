@@ -7,7 +7,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ROLES } from '../../core/model/protocol/roles';
 import { splitTrust } from '../../core/model/protocol/token';
 import type { Layout } from './deployments';
@@ -282,7 +282,7 @@ export function restoreProperty(layout: () => Layout): void {
     it(`no token, link or account can do more after a restore with the ${remains}`, async function () {
       this.timeout(scaled(180_000, 1_800_000));
       const steps = (minLength: number) => fc.array(step, { minLength, maxLength: minLength * 2, size: 'max' });
-      const property = fc.asyncProperty(steps(3), steps(12), fc.nat(100), (before, after, pick) =>
+      const property = fc.property(steps(3), steps(12), fc.nat(100), (before, after, pick) =>
         check({ layout: layout(), issuer }, remains, before, after, pick),
       );
       const seed = (fc.readConfigureGlobal().seed ?? 1) * REMAINS.length + index;

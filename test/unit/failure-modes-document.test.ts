@@ -6,7 +6,8 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import ts from 'typescript';
+import * as ts from 'typescript/ast';
+import { API } from 'typescript/sync';
 
 const DOCUMENT = fs.readFileSync('docs/hosting/failure-modes.md', 'utf8');
 const TESTING = fs.readFileSync('docs/internals/testing.md', 'utf8');
@@ -34,18 +35,22 @@ function testFiles(folder = 'test'): string[] {
   });
 }
 
+let compiler: API | undefined;
+
 /**
  * Returns the titles of the `describe`, `story` and `it` calls in a file. The file is parsed, so comments and other
  * strings are ignored.
  */
 function titlesIn(code: string): string[] {
-  const source = ts.createSourceFile('test.ts', code, ts.ScriptTarget.Latest);
+  compiler ??= new API();
+  using file = compiler.createSourceFile(path.resolve('test.ts'), code);
+  const source = file.sourceFile;
   const titles: string[] = [];
   const visit = (node: ts.Node): void => {
     if (ts.isCallExpression(node) && ['describe', 'story', 'it'].includes(node.expression.getText(source))) {
       titles.push(node.arguments[0]?.getText(source) ?? '');
     }
-    ts.forEachChild(node, visit);
+    node.forEachChild(visit);
   };
   visit(source);
   return titles;

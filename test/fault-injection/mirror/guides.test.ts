@@ -4,7 +4,7 @@
  */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { backupTarget } from '../../support/hub-log';
 import { hasGit, removeTempDirs } from '../../support/processes';
 import { scaled } from '../../support/scale';

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { hasGit, removeTempDirs } from '../../support/processes';
 import { scaled } from '../../support/scale';
 import { Random } from '../simulation/random';

@@ -1,7 +1,7 @@
 /** Runners stall, are cut off and restart, while commits are merged and other nodes take over. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isRemoval } from '../../../core/model/lifecycle/verdicts';
 import { logEntries } from '../../support/hub-log';
 import { hasGit, removeTempDirs } from '../../support/processes';

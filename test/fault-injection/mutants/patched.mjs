@@ -2,7 +2,8 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import ts from 'typescript';
+import * as ts from 'typescript/ast';
+import { API } from 'typescript/sync';
 
 const FOLDERS = ['core', 'hub', 'cli', 'extension'];
 
@@ -25,9 +26,11 @@ const named = [
   ts.isPropertyDeclaration,
 ];
 
+let compiler;
 const parsed = new Map();
 function treeOf(file, text) {
-  if (!parsed.has(file)) parsed.set(file, ts.createSourceFile(file, text, ts.ScriptTarget.Latest, true));
+  compiler ??= new API();
+  if (!parsed.has(file)) parsed.set(file, compiler.createSourceFile(path.resolve(file), text).sourceFile);
   return parsed.get(file);
 }
 
@@ -42,7 +45,7 @@ function declarationsOf(name, file, text) {
     const declaredName = named.some((is) => is(node)) ? node.name?.getText() : undefined;
     const own = ts.isConstructorDeclaration(node) ? 'constructor' : declaredName;
     if (own === member && (owner === undefined || owner === className)) found.push([node.getStart(), node.end]);
-    ts.forEachChild(node, (child) => visit(child, ts.isClassDeclaration(node) ? node.name?.text : className));
+    node.forEachChild((child) => visit(child, ts.isClassDeclaration(node) ? node.name?.text : className));
   };
   visit(treeOf(file, text));
   return found;

@@ -1,6 +1,6 @@
 /** See "The team simulation" in docs/internals/testing.md. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { startHub } from '../../support/hub-process';
 import { hasGit, removeTempDirs } from '../../support/processes';
 import { scaled } from '../../support/scale';
@@ -32,7 +32,7 @@ describe("a simulated team's pull requests (needs Git)", function () {
       const hub = await startHub({ args: ['--no-rate-limit'] });
       try {
         const team = await PullRequestTeam.start(hub, isMirrored);
-        for (const [change, ending] of [...OPENING, ...fc.sample(request, { seed, numRuns: RANDOM_REQUESTS })])
+        for (const [change, ending] of [...OPENING, ...(await fc.sample(request, { seed, numRuns: RANDOM_REQUESTS }))])
           await team.propose(change, ending);
         await team.finish();
       } finally {

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { git } from '../../support/git';
 import { isPostgresHere } from '../../support/postgres-server';
 import { hasGit } from '../../support/processes';
@@ -65,7 +65,7 @@ async function playRounds(world: World, seed: number): Promise<void> {
 
   await playOnDatabase('users join', () => members.setUp());
   await team.backUp();
-  const rounds = fc.sample(round, { seed, numRuns: ROUND_TOPICS.length });
+  const rounds = await fc.sample(round, { seed, numRuns: ROUND_TOPICS.length });
   for (const [index, { isAdaAuthor, before, after, auditLog, later }] of rounds.entries()) {
     const topic = ROUND_TOPICS[index] ?? 'alpha';
     const kind = ERASURES[(seed + index) % ERASURES.length] ?? 'retract';

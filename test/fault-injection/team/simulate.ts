@@ -1,6 +1,6 @@
 /** Runs one simulated team from its first day, and turns a failure into a short trace. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { git } from '../../support/git';
 import { fullScale } from '../../support/scale';
 import { FOLDER_NAMES } from './model';
@@ -64,7 +64,7 @@ export const simulate = (seed: number, stepCount: number): Promise<Outcome> =>
   runTeam(async (player) => {
     for (const step of OPENING) await player.play(step);
     // Some commands aren't possible when their turn comes, so there are more commands than steps.
-    for (const command of generateCommands(seed, 3 * stepCount))
+    for (const command of await generateCommands(seed, 3 * stepCount))
       if (player.trace.length < stepCount)
         await fc.asyncModelRun(() => ({ model: player.world.model, real: player }), [command]);
     for (const action of ['online', 'sync'])

@@ -1,6 +1,6 @@
 /** The steps of a simulation, written as `folder action [topic]`, and the fast-check commands that generate them. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ACCEPT_ACTIONS } from './accept-actions';
 import type { Action } from './action';
 import { followAdvice } from './advice';
@@ -93,7 +93,7 @@ class StepCommand implements fc.AsyncCommand<Model, Player> {
 const BUSY_FOLDERS = FOLDER_NAMES.flatMap((name) => (name === 'billing' ? [name] : [name, name]));
 
 /** The users tend to do a few things in one folder before someone else acts. */
-export function generateCommands(seed: number, count: number): fc.AsyncCommand<Model, Player>[] {
+export async function generateCommands(seed: number, count: number): Promise<fc.AsyncCommand<Model, Player>[]> {
   const actionName = fc.oneof(
     ...Object.entries(ACTIONS).map(([name, { weight }]) => ({ weight, arbitrary: fc.constant(name) })),
   );
@@ -103,5 +103,5 @@ export function generateCommands(seed: number, count: number): fc.AsyncCommand<M
       fc.array(fc.tuple(actionName, fc.nat(CHOICES - 1)), { minLength: 1, maxLength: 6 }),
     )
     .map(([folder, actions]) => actions.map(([name, choice]) => new StepCommand(folder, name, choice)));
-  return fc.sample(fc.noBias(turn), { seed, numRuns: count }).flat().slice(0, count);
+  return (await fc.sample(fc.noBias(turn), { seed, numRuns: count })).flat().slice(0, count);
 }

@@ -5,7 +5,7 @@
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { hasGit } from '../../support/processes';
 import { scaled } from '../../support/scale';
 import { type Outcome, replay, shorten, simulate } from './simulate';

@@ -1,7 +1,7 @@
 /** The values of `--since`. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseSinceTime } from '../../../cli/common/parse-since';
 import { HubError } from '../../../core/base/errors';
 
@@ -30,7 +30,7 @@ describe('--since', () => {
       assert.throws(() => parseSinceTime(text, NOW), { code: 'usage' }, text);
   });
 
-  it('returns a valid time or a usage error for any text', () => {
+  it('returns a valid time or a usage error for any text', async () => {
     const parts = fc.constantFrom(
       '2026',
       '-',
@@ -55,7 +55,7 @@ describe('--since', () => {
         return error instanceof HubError;
       }
     };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(parts, { maxLength: 14 }), (words) => check(words.join(''))),
       { seed: 1, numRuns: 2_000 },
     );

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { stripVTControlCharacters } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { renderTerminalMarkdown, renderTerminalTitle } from '../../../cli/common/terminal-markdown';
 import type { TerminalStyle } from '../../../cli/common/terminal-style';
 import { HOSTILE_ENTRIES } from '../../support/hostile-entries';
@@ -91,8 +91,8 @@ describe('Markdown in a terminal', () => {
   const squeeze = (text: string): string => text.replaceAll(/\s/g, '');
   const OPTIONS = { seed: 1, numRuns: 1_500 };
 
-  it('keeps every character of a paragraph, and adds none', () => {
-    fc.assert(
+  it('keeps every character of a paragraph, and adds none', async () => {
+    await fc.assert(
       fc.property(textOf(PIECES), styles, (text, style) => {
         assert.equal(squeeze(show(text, style)), squeeze(text));
         const line = text.replaceAll('\n', '');
@@ -102,9 +102,9 @@ describe('Markdown in a terminal', () => {
     );
   });
 
-  it('keeps every character of a table cell, even with a pipe in code or more cells than columns', () => {
+  it('keeps every character of a table cell, even with a pipe in code or more cells than columns', async () => {
     const cell = textOf([...PIECES.filter((piece) => !/[\n`\\]/.test(piece)), ' `a | b` ']);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(cell, { minLength: 1, maxLength: 4 }), styles, (cells, style) => {
         const shown = squeeze(show(`| X | Y |\n|-|-|\n| ${cells.join(' | ')} |`, style)).replaceAll(/^XY─+|[XY]:/g, '');
         assert.equal(shown, squeeze((cells[0] ?? '') + cells.slice(1).join('|')));
@@ -113,7 +113,7 @@ describe('Markdown in a terminal', () => {
     );
   });
 
-  it('lets no text control the terminal', () => {
+  it('lets no text control the terminal', async () => {
     const controls = [
       '\u001B[2J',
       '\u001B]8;;x\u0007',
@@ -143,7 +143,7 @@ describe('Markdown in a terminal', () => {
       '> ',
       '- ',
     ];
-    fc.assert(
+    await fc.assert(
       fc.property(textOf([...PIECES.slice(0, 16), ...controls, ...marks]), styles, (text, style) => {
         const output = [...renderTerminalMarkdown(text, style), ...renderTerminalTitle(text, style)].join('\n');
         const colors = style.useColor ? ['1', '2', '3', '22', '23', '36', '39'].map((code) => `\u001B[${code}m`) : [];

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { listComparableLines, listErasedLines } from '../../../hub/withholding/comparable-lines';
 
 const matches = (erased: string, other: string): boolean =>
@@ -22,7 +22,7 @@ describe('the lines that an erasure remembers', () => {
     assert.deepEqual(listErasedLines(text), ['ünïcodestays42times']);
   });
 
-  it('match a paragraph or list item however it is wrapped', () => {
+  it('match a paragraph or list item however it is wrapped', async () => {
     const words = fc.array(fc.constantFrom('ledger', 'Vandelay,', '`close`', '2024.', '-', 'é'), { minLength: 12 });
     const wrap = (text: string, width: number, indent: string): string =>
       text.replaceAll(new RegExp(`(.{${width},}?) `, 'g'), `$1\n${indent}`);
@@ -41,7 +41,7 @@ describe('the lines that an erasure remembers', () => {
         return listComparableLines(other).some((line) => erased.includes(line));
       },
     );
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
   });
 
   it('match a rewrapped paragraph in a note or in HTML, in both directions', () => {
@@ -104,13 +104,13 @@ describe('the lines that an erasure remembers', () => {
     assert.equal(listComparableLines(texts[0] ?? '').length, 1);
   });
 
-  it('are all found in the same text', () => {
+  it('are all found in the same text', async () => {
     const line = fc.oneof(
       fc.constantFrom('', '```', '# Some long heading here', '**Status**: Accepted'),
       fc.lorem(),
       fc.string(),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(line), (lines) => {
         const text = `Title\n\n${lines.join('\n')}`;
         return listErasedLines(text).every((erased) => listComparableLines(text).includes(erased));

@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { checkProjectChange } from '../../../../core/client/rules/check-rule-changes';
 import { loadProjectRules } from '../../../../core/client/rules/load-rules';
 import { commit, git } from '../../../support/git';
@@ -117,7 +117,7 @@ describe('ctx check, compared with a reference', () => {
     const project = createRuleProject();
     git(project, 'init', '-q');
     const seen = { reported: 0, hidden: 0, named: 0 };
-    const property = fc.asyncProperty(
+    const property = fc.property(
       fc.array(fileArbitrary, { minLength: 6, maxLength: 10 }),
       fc.tuple(ruleChangeArbitrary, ruleChangeArbitrary),
       fc.constantFrom('working tree', 'staged', 'base'),

@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { commit, git } from '../../../support/git';
 import { removeTempDirs } from '../../../support/processes';
 import { createRuleProject, writeFiles } from '../../../support/rule-project';
@@ -91,7 +91,7 @@ describe('ctx check --fix on random files', () => {
       fix: fc.constantFrom(...FIXES),
       files: fc.array(fileArbitrary, { minLength: 25, maxLength: 25 }),
     });
-    const property = fc.asyncProperty(scenario, async ({ pattern, fix, files }) => {
+    const property = fc.property(scenario, async ({ pattern, fix, files }) => {
       const toPath = (index: number): string => path.join(project.dir, `${index}.txt`);
       const readFiles = (): Buffer[] => files.map((_, index) => fs.readFileSync(toPath(index)));
       writeFiles(project, {

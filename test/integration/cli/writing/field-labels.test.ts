@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseText } from '../../../../core/model/context-files/add-inputs';
 import type { MetadataFields } from '../../../../core/model/context-files/metadata-fields';
 import { updateEntry } from '../../../../core/model/context-files/update-entry';
@@ -91,7 +91,7 @@ describe('a change to a field', () => {
           files.decision += `## [2026-03-04] Shared ${sharedText}\n\n`;
           expected.set(title, standing).set(`Shared ${title}`, standing);
         });
-        fc.assert(property, { numRuns: 1 });
+        await fc.assert(property, { numRuns: 1 });
       }
     fs.writeFileSync(project.file('DECISIONS.md'), files.decision);
     fs.writeFileSync(project.file('CONVENTIONS.md'), files.convention);
@@ -100,7 +100,7 @@ describe('a change to a field', () => {
     assert.deepEqual(new Map(entries.map(({ title, standing }) => [title, standing])), expected);
   });
 
-  it('replaces or removes every spelling of the other fields', () => {
+  it('replaces or removes every spelling of the other fields', async () => {
     for (const key of METADATA_FIELD_NAMES.filter((name) => name !== 'status'))
       for (const label of listSpellings(key)) {
         const property = fc.property(LAYOUT, fc.constantFrom('new', ''), (layout, value) => {
@@ -108,7 +108,7 @@ describe('a change to a field', () => {
           assert.equal(text, render(layout, value && renderField(key, value)));
           assert.equal(getField(content, key) ?? '', value);
         });
-        fc.assert(property, { numRuns: 10 });
+        await fc.assert(property, { numRuns: 10 });
       }
   });
 

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type AgentClient, startAgent } from '../../../support/agent-client';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { type Finished, removeTempDirs, tempDir } from '../../../support/processes';
@@ -47,12 +47,13 @@ const BLOCKS = [
   '> Quote @',
 ];
 
-const generateBodies = (seed: number): string[] =>
-  fc
-    .sample(fc.array(fc.constantFrom(...BLOCKS), { minLength: 2, maxLength: 9 }), { seed, numRuns: scaled(4, 60) })
-    .map((blocks) =>
-      ['It matters.', ...blocks.map((block, index) => block.replaceAll('@', String(index)))].join('\n\n'),
-    );
+async function generateBodies(seed: number): Promise<string[]> {
+  const body = fc.array(fc.constantFrom(...BLOCKS), { minLength: 2, maxLength: 9 });
+  const samples = await fc.sample(body, { seed, numRuns: scaled(4, 60) });
+  return samples.map((blocks) =>
+    ['It matters.', ...blocks.map((block, index) => block.replaceAll('@', String(index)))].join('\n\n'),
+  );
+}
 
 const listLines = (text: string): string[] => text.split('\n').filter((line) => line.trim() !== '');
 const listSharedLines = (body: string): string[] => listLines(body.replaceAll(/<!--\s(?:long )?note \d\s-->/g, ''));
@@ -126,7 +127,7 @@ describe('written text (needs a POSIX shell)', () => {
 
   for (const [seed, [way, write]] of Object.entries(WAYS).entries()) {
     it(`arrives in order and alone through ${way}, and deleting it leaves the rest`, async () => {
-      for (const [index, body] of generateBodies(seed).entries()) {
+      for (const [index, body] of (await generateBodies(seed)).entries()) {
         const title = `Pick queue ${seed}-${index}`;
         await write(title, body, 'decision');
         const { id = '', content = '' } = await readShared(title);
@@ -143,7 +144,7 @@ describe('written text (needs a POSIX shell)', () => {
     it(`arrives in order and alone in a ${type}, and deleting it leaves the rest`, async () => {
       fs.writeFileSync(author.file(name), file);
       const ways = Object.values(WAYS_FOR_ANY_TYPE);
-      for (const [index, body] of generateBodies(100 + seed).entries()) {
+      for (const [index, body] of (await generateBodies(100 + seed)).entries()) {
         const title = `Drain queue ${seed}-${index}`;
         await ways[index % ways.length]?.(title, body, type);
         const { id = '', content = '' } = await readShared(title);

@@ -1,7 +1,7 @@
 /** Conformance cases for log readers. The feed relies only on these guarantees. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { sha256 } from '../../../../core/machine/files/sha256';
 import { computeEmptyLogDigest } from '../../../../core/model/protocol/log-line';
 import type { LogEngine } from '../../../../hub/engine/log-engine';
@@ -33,7 +33,7 @@ export function readCases(inLab: InLab): void {
         all.map(({ sequence }) => sequence),
         Array.from({ length: ENTRIES }, (_, i) => i + 1),
       );
-      const asked = fc.asyncProperty(fc.nat(ENTRIES + 5), fc.nat(20_000), async (after, bytes) => {
+      const asked = fc.property(fc.nat(ENTRIES + 5), fc.nat(20_000), async (after, bytes) => {
         const page = await opened.readAfter(after, bytes);
         assert.deepEqual(textOf(page), textOf(all.slice(after, after + page.length)));
         assert.equal(page.length > 0, after < ENTRIES);

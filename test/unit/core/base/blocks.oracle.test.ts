@@ -4,7 +4,7 @@
  */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { fromMarkdown } from 'mdast-util-from-markdown';
 import { scanBlocks } from '../../../../core/base/blocks';
 import { longLivedFixtures } from '../../../support/samples';
@@ -170,8 +170,8 @@ describe('blocks against a CommonMark parser', () => {
     });
   }
 
-  it('finds the same blocks in generated documents', () => {
-    fc.assert(
+  it('finds the same blocks in generated documents', async () => {
+    await fc.assert(
       fc.property(document, (text) => {
         fc.pre(!ORACLE_IS_WRONG.some((pattern) => pattern.test(text)));
         assert.deepEqual(actual(text), expected(text));

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type IndexedFile, readIndexedFile } from '../../../../core/client/local-index/indexed-entry';
 import { type IndexedVersions, updateVersions } from '../../../../core/client/local-index/indexed-versions';
 import { buildVersionIndex, readVersions, type VersionIndex } from '../../../../core/client/outbox/entry-versions';
@@ -61,7 +61,7 @@ describe('updating the local index', () => {
       let reuseCount = 0;
       const file = path.join(tempDir(), 'DECISIONS.md');
       const endings = fc.constantFrom('', '', '', 'An edit.');
-      const property = fc.asyncProperty(
+      const property = fc.property(
         DECISION_FILES,
         fc.constantFrom(...NEW_ENTRIES),
         endings,
@@ -156,7 +156,7 @@ describe('updating the local index', () => {
         id: fc.constantFrom(...IDS),
         variant: fc.nat(1),
       });
-      const property = fc.asyncProperty(fc.array(step, { minLength: 6, maxLength: 12 }), async (steps) => {
+      const property = fc.property(fc.array(step, { minLength: 6, maxLength: 12 }), async (steps) => {
         const { folder, share, indexVariants } = await createProject();
         const outbox = new Outbox(folder);
         const variants = new Map(IDS.map((id) => [id, 0]));

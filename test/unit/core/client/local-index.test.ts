@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Catalog } from '../../../../core/client/catalog/catalog';
 import { Outbox } from '../../../../core/client/outbox/outbox';
 import { projectPaths } from '../../../../core/client/project/project-directory';
@@ -76,7 +76,7 @@ describe('the index of local entries', () => {
       variant: fc.nat(7),
       isNewProcess: fc.boolean(),
     });
-    const property = fc.asyncProperty(fc.array(step, { minLength: 4, maxLength: 7 }), async (steps) => {
+    const property = fc.property(fc.array(step, { minLength: 4, maxLength: 7 }), async (steps) => {
       const { paths, folder, variants, save, openCatalog, indexDir } = createProject();
       await createHubFolder(folder);
       await ask(openCatalog(true));

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AGENTS } from '../../../../core/client/agent-files/agent-configs';
 import { checkText, createIncrementalCheck } from '../../../../core/rules/check';
 import { findWrongExamples } from '../../../../core/rules/rule-examples';
@@ -39,8 +39,8 @@ describe('checking a text', () => {
     assert.deepEqual(findNewLines('forbid: bad', 'a\nbad\nb\nc\nbad\nd', 'a\nbad\nb\nc\nd'), [5]);
   });
 
-  it('reports exactly the inserted violations', () => {
-    fc.assert(
+  it('reports exactly the inserted violations', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.constantFrom('none', 'old', 'new', 'removed'), { maxLength: 30 }), (kinds) => {
         const render = (present: string[]): string[] =>
           kinds.flatMap((kind, index) => [
@@ -225,7 +225,7 @@ describe('the rules for a path', () => {
 });
 
 describe('checking a text while it is edited', () => {
-  it('gives the same results as checking each version from scratch', () => {
+  it('gives the same results as checking each version from scratch', async () => {
     const set = makeRuleSet([
       makeRule('bad', "forbid: ['bad', '^x$']"),
       makeRule('empty', String.raw`forbid: ['^$', '\Aok\z']`),
@@ -233,7 +233,7 @@ describe('checking a text while it is edited', () => {
     ]);
     const pieces = ['bad', 'ok', 'x', ' ', '😀', '\n', '\n', '\r\n', '\r', 'ctx-ignore bad', ': why'];
     const texts = fc.array(fc.constantFrom(...pieces), { maxLength: 20 }).map((parts) => parts.join(''));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(texts, fc.array(texts, { maxLength: 2 })), { maxLength: 5 }), (edits) => {
         const recheck = createIncrementalCheck(set, 'a.md', set.rules);
         for (const [text, previous] of edits) {

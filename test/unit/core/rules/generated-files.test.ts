@@ -1,7 +1,7 @@
 /** Property tests for the file formats that carry rules between projects, with hostile text in every field. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { format } from 'prettier';
 import { sha256Hex } from '../../../../core/machine/files/sha256';
 import { checkPublishedEntry } from '../../../../core/model/entry/entry';
@@ -121,7 +121,7 @@ const prettify = (markdown: string): Promise<string> =>
 describe('generated rule formats', function () {
   this.timeout(scaled(60_000, 1_200_000));
 
-  it('a rule is a valid entry, and reads back the same apart from its comments', () => {
+  it('a rule is a valid entry, and reads back the same apart from its comments', async () => {
     const property = fc.property(rules(3), (list) => {
       for (const rule of list) {
         const content = formatRuleEntry(rule);
@@ -137,11 +137,11 @@ describe('generated rule formats', function () {
         assert.deepEqual(parsed && summarize(parsed), summarize(rule));
       }
     });
-    fc.assert(property, runs(200));
+    await fc.assert(property, runs(200));
   });
 
   it('a followed file reads back the same, also after Prettier and with CRLF, and hides no character', async () => {
-    const property = fc.asyncProperty(rules(4), async (list) => {
+    const property = fc.property(rules(4), async (list) => {
       const written = formatFollowedFile('platform', pin(list), sha256Hex);
       assert.equal(escapeInvisible(written), written);
       for (const variant of [written, written.replaceAll('\n', '\r\n'), await prettify(written)]) {
@@ -153,7 +153,7 @@ describe('generated rule formats', function () {
     await fc.assert(property, runs(100));
   });
 
-  it('a damaged followed file is either an error or still has every rule', () => {
+  it('a damaged followed file is either an error or still has every rule', async () => {
     const property = fc.property(rules(3), fc.nat(), fc.nat(300), text, (list, position, length, inserted) => {
       const written = formatFollowedFile('platform', pin(list), sha256Hex);
       const start = position % written.length;
@@ -161,12 +161,12 @@ describe('generated rule formats', function () {
       const { pinned, problems } = parseFollowedFile('platform', damaged, sha256Hex);
       if (problems.length === 0) assert.deepEqual(summarizeAll(pinned?.rules), summarizeAll(pin(list).rules));
     });
-    fc.assert(property, runs(200));
+    await fc.assert(property, runs(200));
   });
 
   it('the index fits its limit, stays inside the block, imports nothing and is current after Prettier', async () => {
     const instructions = fc.constantFrom([], ['one', 'two', 'three', 'four']);
-    const property = fc.asyncProperty(
+    const property = fc.property(
       rules(25),
       fc.integer({ min: 10, max: 30 }),
       instructions,
@@ -184,7 +184,7 @@ describe('generated rule formats', function () {
     await fc.assert(property, runs(60));
   });
 
-  it('an edit to rules.yml keeps every comment and every other setting', () => {
+  it('an edit to rules.yml keeps every comment and every other setting', async () => {
     const files = fc.constantFrom(
       '',
       '# one\n',
@@ -208,7 +208,7 @@ describe('generated rule formats', function () {
       for (const comment of before.match(/# \w+/g) ?? [])
         assert.ok(after.includes(comment) && restored.includes(comment), restored);
     });
-    fc.assert(property, { ...runs(150), examples: [['', '\u2028\t']] });
+    await fc.assert(property, { ...runs(150), examples: [['', '\u2028\t']] });
   });
 
   it('accepts the usual forms of Git addresses', () => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { checkText } from '../../../../core/rules/check';
 import { createIgnoreEdit } from '../../../../extension/language/rules/ignore-edit';
@@ -42,11 +42,11 @@ describe('the quick fix that ignores a violation', () => {
     assert.equal(ignore('deploy', 'BAD', 'why', 'shellscript'), '# ctx-ignore x: why\nBAD');
   });
 
-  it('suppresses the violation whatever the reason contains, and the comment ends only once', () => {
+  it('suppresses the violation whatever the reason contains, and the comment ends only once', async () => {
     const pieces = ['a', '*', '/', '-', '>', '#', '}', '%', '?', '\n', '\\', ' ', '$&'];
     const reasons = fc.array(fc.constantFrom(...pieces), { minLength: 1 }).map((parts) => parts.join(''));
     const names = fc.constantFrom('a.c', 'a.css', 'a.xml', 'a.j2', 'a.erb', 'a.hbs');
-    fc.assert(
+    await fc.assert(
       fc.property(names, reasons, (name, reason) => {
         fc.pre(reason.trim() !== '');
         const text = ignore(name, 'BAD', reason) ?? 'BAD';

@@ -1,7 +1,7 @@
 /** Selected code reaches readers unchanged, whatever it contains and whichever entry type holds it. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Lexer, type Tokens } from 'marked';
 import { checkInputStructure, cleanInput } from '../../../../core/model/context-files/entry-input';
 import { applySplice } from '../../../../core/model/context-files/insert';
@@ -51,10 +51,10 @@ describe('selected code', () => {
     assert.equal(content, 'A title\n\n**Code**: line 2\n\n````text\na()\n````\n\nline 7\n\n````text\nb()\n````');
   });
 
-  it('survives saving, sharing and display for every type', () => {
+  it('survives saving, sharing and display for every type', async () => {
     const lines = fc.array(fc.constantFrom(...HOSTILE_LINES), { maxLength: 8 });
     const files = fc.constantFrom('# Entries\n', '# Entries\r\n');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...ENTRY_TYPES), lines, files, (type, middle, file) => {
         const code = ['first', ...middle, 'last'].join('\n');
         const content = share(type, select(code), file);

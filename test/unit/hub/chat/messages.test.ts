@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { toPlainTitle } from '../../../../core/model/entry/untrusted-text';
 import { composeMessage } from '../../../../hub/chat/compose-message';
 import { HoldingTime } from '../../../../hub/chat/holding-time';
@@ -58,8 +58,8 @@ for (const kind of CHAT_KINDS) {
       assert.deepEqual(links, ['https://hub.example.org/e/12?latest&id=e12']);
     });
 
-    it("has no ping or link from other people's text", () => {
-      fc.assert(
+    it("has no ping or link from other people's text", async () => {
+      await fc.assert(
         fc.property(hostileText, hostileText, hostileText, hostileText, (first, second, origin, client) => {
           const items = [first, second].map((title, index) => news(index, toPlainTitle(title), { client }, origin));
           const { text, links, pings } = show(kind, items);
@@ -73,8 +73,8 @@ for (const kind of CHAT_KINDS) {
       );
     });
 
-    it('fits the limit, and lists or counts everything', () => {
-      fc.assert(
+    it('fits the limit, and lists or counts everything', async () => {
+      await fc.assert(
         fc.property(fc.integer({ min: 1, max: 200 }), fc.nat(60), (count, userCount) => {
           const names = Array.from({ length: userCount }, (_, index) => String(index).padEnd(64, 'a'));
           const recipients = names.map((name) => ({ name, id: undefined }));
@@ -116,8 +116,8 @@ describe("a chat's kind", () => {
 });
 
 describe('the time for which a post is held', () => {
-  it('is between 30 and 45 seconds for every line, and a burst is one post', () => {
-    fc.assert(
+  it('is between 30 and 45 seconds for every line, and a burst is one post', async () => {
+    await fc.assert(
       fc.property(fc.uniqueArray(fc.nat(200), { minLength: 1 }), (seconds) => {
         const arrivals = seconds.toSorted((a, b) => a - b);
         const holdingTime = new HoldingTime();

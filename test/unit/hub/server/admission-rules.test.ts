@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { BlockList } from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type ClientAccess, toReadFilter, type ReadLimits } from '../../../../core/model/protocol/read-access';
 import type { RequestKind } from '../../../../core/model/protocol/requests';
 import {
@@ -51,9 +51,9 @@ describe('publish rate limit', () => {
     assert.equal(rate.tryConsume('b', 1, 0), 0);
   });
 
-  it('never allows more than the burst plus the rate', () => {
+  it('never allows more than the burst plus the rate', async () => {
     const tries = fc.array(fc.tuple(fc.integer({ min: 1, max: 64 }), fc.nat(2_000)), { maxLength: 200 });
-    fc.assert(
+    await fc.assert(
       fc.property(tries, (all) => {
         const rate = new RateLimiter(100, 10);
         let now = 0;

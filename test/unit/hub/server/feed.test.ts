@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ENTRY_TYPES } from '../../../../core/model/entry/entry';
 import type { Cursor } from '../../../../core/model/protocol/log-line';
 import { toReadFilter } from '../../../../core/model/protocol/read-access';
@@ -123,30 +123,26 @@ async function act(action: Step, feed: Feed, log: MemoryLog, readers: Reader[]):
 describe('feed', () => {
   it('gives every listener an ordered prefix without gaps or duplicates, for any order of events', async () => {
     await fc.assert(
-      fc.asyncProperty(
-        fc.array(step, { maxLength: 80 }),
-        fc.array(fc.nat(300), { maxLength: 30 }),
-        async (steps, old) => {
-          const log = new MemoryLog();
-          if (old.length > 0) log.commit(old);
-          const feed = new Feed(log, new HiddenEntries());
-          const readers: Reader[] = [];
-          for (const action of steps) await act(action, feed, log, readers);
-          const open = readers.filter((reader) => reader.socket.isOpen());
-          // Finally, all listeners resume reading and catch up.
-          await until('all have caught up', async () => {
-            await turn();
-            feed.sendCursors();
-            for (const reader of open) reader.socket.read();
-            return open.every((reader) => reader.told === log.lines.length);
-          });
-          for (const reader of readers) {
-            reader.check(log);
-            assert.equal(reader.failed, undefined);
-          }
-          feed.close();
-        },
-      ),
+      fc.property(fc.array(step, { maxLength: 80 }), fc.array(fc.nat(300), { maxLength: 30 }), async (steps, old) => {
+        const log = new MemoryLog();
+        if (old.length > 0) log.commit(old);
+        const feed = new Feed(log, new HiddenEntries());
+        const readers: Reader[] = [];
+        for (const action of steps) await act(action, feed, log, readers);
+        const open = readers.filter((reader) => reader.socket.isOpen());
+        // Finally, all listeners resume reading and catch up.
+        await until('all have caught up', async () => {
+          await turn();
+          feed.sendCursors();
+          for (const reader of open) reader.socket.read();
+          return open.every((reader) => reader.told === log.lines.length);
+        });
+        for (const reader of readers) {
+          reader.check(log);
+          assert.equal(reader.failed, undefined);
+        }
+        feed.close();
+      }),
       { numRuns: 300 },
     );
   });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   coversSession,
   type EndedSession,
@@ -26,7 +26,7 @@ describe('the list of ended sessions', () => {
     );
   });
 
-  it("stays within its limit without reviving a session, or ending another owner's or a newer one", () => {
+  it("stays within its limit without reviving a session, or ending another owner's or a newer one", async () => {
     const times = fc.array(fc.nat(999), { minLength: 150, maxLength: 250 });
     const property = fc.property(times, (signIns) => {
       let list: readonly EndedSession[] = [ended(500, 'client.b')];
@@ -42,6 +42,6 @@ describe('the list of ended sessions', () => {
         );
       assert.ok(!isEnded(list, ended(1_000)) && !isEnded(list, ended(1, 'client.b')));
     });
-    fc.assert(property, { seed: 1, numRuns: 10 });
+    await fc.assert(property, { seed: 1, numRuns: 10 });
   });
 });

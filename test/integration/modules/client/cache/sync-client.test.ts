@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { mock } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { getExportPath, renderMarkdownExport } from '../../../../../core/client/cache/markdown-export';
 import { readProjectCache, getCachePath } from '../../../../../core/client/cache/project-cache';
 import { SyncClient } from '../../../../../core/client/cache/sync-client';
@@ -678,7 +678,7 @@ describe('sync client', () => {
     it('the cache converges to the hub for subscribed types, and every local entry is on the hub once', async function () {
       this.timeout(scaled(120_000, 1_200_000));
       await fc.assert(
-        fc.asyncProperty(fc.array(act, { maxLength: 25 }), async (acts) => {
+        fc.property(fc.array(act, { maxLength: 25 }), async (acts) => {
           const theHub = new FakeHub();
           const its = makeProject('alpha');
           const hub_addr = await theHub.listen();

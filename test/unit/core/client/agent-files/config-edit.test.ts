@@ -4,7 +4,7 @@
  */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse as parseJson } from 'jsonc-parser';
 import { parse as parseToml } from 'smol-toml';
 import { type ConfigValue, type ConfigEdit, ANY_ELEMENT } from '../../../../../core/client/agent-files/config-edit';
@@ -101,8 +101,8 @@ describe('a value added to a JSON file', () => {
     },
   ];
   for (const { title, edit, json, ours } of cases) {
-    it(`${title} is removed without a trace, regardless of formatting`, () => {
-      fc.assert(
+    it(`${title} is removed without a trace, regardless of formatting`, async () => {
+      await fc.assert(
         fc.property(written(json), (text) => {
           const put = roundTrip(edit, text);
           const before = parseJson(text) as object;
@@ -129,9 +129,9 @@ describe('a value that a previous version added to a JSON file', () => {
   const now = hookOf('SessionStart', 'ctx agent --hook 2>/dev/null || true');
   const edit = createJsonEdit({ values: [{ ...now, legacyValues: [HOOK] }, hookOf('Prompt')] });
 
-  it('can be updated, and is removed without a trace either way', () => {
+  it('can be updated, and is removed without a trace either way', async () => {
     const files = fc.option(written(maybe('hooks', maybe('SessionStart', fc.array(OTHER, { maxLength: 2 })))));
-    fc.assert(
+    await fc.assert(
       fc.property(files, (file) => {
         const text = file ?? undefined;
         const old = hook.insert(text) ?? '';
@@ -155,9 +155,9 @@ describe('a JSON file for an agent that accepts no comments', () => {
     }
   });
 
-  it('remains strict JSON', () => {
+  it('remains strict JSON', async () => {
     const strictly = maybe('mcpServers', others()).map((json) => JSON.stringify(json, null, 2));
-    fc.assert(fc.property(strictly, (text) => void JSON.parse(roundTrip(strict, text))));
+    await fc.assert(fc.property(strictly, (text) => void JSON.parse(roundTrip(strict, text))));
     roundTrip(strict, '');
   });
 });
@@ -178,7 +178,7 @@ describe('a table added to a TOML file', () => {
     'mcp_servers.fourth.command = "y"',
   );
 
-  it('is removed without a trace, regardless of formatting', () => {
+  it('is removed without a trace, regardless of formatting', async () => {
     const isToml = (text: string): boolean => {
       try {
         parseToml(text);
@@ -188,7 +188,7 @@ describe('a table added to a TOML file', () => {
       }
     };
     const lines = fc.tuple(fc.uniqueArray(parts), fc.uniqueArray(tables)).map(([a, b]) => [...a, ...b].join('\n'));
-    fc.assert(
+    await fc.assert(
       fc.property(lines, fc.constantFrom('\n', '\r\n'), fc.constantFrom('', '\n', '\n\n'), (text, eol, end) => {
         const whole = (text + end).replaceAll('\n', eol);
         fc.pre(isToml(whole));
@@ -210,9 +210,9 @@ describe('a table added to a TOML file', () => {
 describe('the ctx block in agent instructions', () => {
   const POINTER = /<!-- ctx:agent begin -->\r?\n[\s\S]*search_team_knowledge[\s\S]*\r?\n<!-- ctx:agent end -->/;
 
-  it('is removed without a trace from any text', () => {
+  it('is removed without a trace from any text', async () => {
     const lines = fc.array(fc.constantFrom('', 'text', '# Head', '<!-- x -->', 'old\r', '```'), { maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(lines, fc.constantFrom('\n', '\r\n'), fc.boolean(), (words, eol, ended) => {
         const text = words.join(eol) + (ended ? eol : '');
         const put = roundTrip(instructionEdit, text);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { removeExport, renderMarkdownExport } from '../../../../../core/client/cache/markdown-export';
 import { projectPaths } from '../../../../../core/client/project/project-directory';
 import { ENTRY_TYPES, META_KEYS, normalizeContent, type StoredEntry } from '../../../../../core/model/entry/entry';
@@ -64,8 +64,8 @@ describe('Markdown export', () => {
     assert.ok(!fs.existsSync(dir));
   });
 
-  it('parses as exactly one heading and one code fence per entry', () => {
-    fc.assert(
+  it('parses as exactly one heading and one code fence per entry', async () => {
+    await fc.assert(
       fc.property(fc.array(entry, { minLength: 1, maxLength: 5 }), (entries) => {
         const text = renderMarkdownExport('decision', entries).toString();
         assert.deepEqual(
@@ -77,8 +77,11 @@ describe('Markdown export', () => {
     );
   });
 
-  it('truncates a long entry', () => {
-    const [long] = fc.sample(entry, 1).map((sample) => ({ ...sample, content: `Title\n\n${'x'.repeat(100_000)}` }));
+  it('truncates a long entry', async () => {
+    const [long] = (await fc.sample(entry, { numRuns: 1 })).map((sample) => ({
+      ...sample,
+      content: `Title\n\n${'x'.repeat(100_000)}`,
+    }));
     assert.ok(long);
     assert.match(renderMarkdownExport(long.type, [long]).toString(), /\n82 KiB more: `ctx show \d+`\n\n$/);
   });

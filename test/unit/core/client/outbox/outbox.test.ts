@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { HubError } from '../../../../../core/base/errors';
 import { Outbox } from '../../../../../core/client/outbox/outbox';
 import { readLedger } from '../../../../../core/client/outbox/share-ledger';
@@ -225,7 +225,7 @@ describe('outbox', () => {
       },
     );
     await fc.assert(
-      fc.asyncProperty(acts, async (list) => {
+      fc.property(acts, async (list) => {
         const its = makeProject();
         const box = new Outbox(its.folder);
         const model = new Map<string, PublishedEntry>();

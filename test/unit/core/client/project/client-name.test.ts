@@ -1,7 +1,7 @@
 /** A hub always accepts the default client name. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { getDefaultClientName } from '../../../../../core/client/project/client-name';
 import { isClientName } from '../../../../../core/model/entry/entry';
 
@@ -19,8 +19,8 @@ describe('default client name', () => {
     );
   });
 
-  it('is valid for any user name and hostname', () => {
-    fc.assert(
+  it('is valid for any user name and hostname', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), fc.string(), (user, host) => {
         assert.ok(isClientName(getDefaultClientName({ USER: user }, host)));
         assert.ok(isClientName(getDefaultClientName({}, host, user)));

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { HubError } from '../../../../../core/base/errors';
 import {
   addEntry,
@@ -206,7 +206,7 @@ describe('context file', () => {
     );
     const titles = fc.array(piece, { minLength: 1, maxLength: 6 }).map((parts) => parts.join(''));
     await fc.assert(
-      fc.asyncProperty(titles, fc.constantFrom<EntryType>('convention', 'task', 'decision'), async (title, type) => {
+      fc.property(titles, fc.constantFrom<EntryType>('convention', 'task', 'decision'), async (title, type) => {
         const paths = project();
         const fields = type === 'decision' ? { context: 'a b', rationale: 'c d', consequence: 'e f' } : {};
         const known = await addEntry(paths, input(type, { title: 'Known before', fields }));

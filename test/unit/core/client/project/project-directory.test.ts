@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   getDefaultProjectName,
   findProject,
@@ -66,7 +66,7 @@ describe('project directory', () => {
     assert.equal(chooseProjectRoot(deep), dir);
   });
 
-  it('derives a project name from any folder name', () => {
+  it('derives a project name from any folder name', async () => {
     assert.equal(getDefaultProjectName('/x/My Shop'), 'my-shop');
     assert.equal(getDefaultProjectName('/x/Café Ünder'), 'cafe-under');
     assert.equal(getDefaultProjectName('/x/.dotfiles'), 'dotfiles');
@@ -76,7 +76,7 @@ describe('project directory', () => {
     assert.equal(getDefaultProjectName('/x/日本'), 'riben');
     assert.equal(getDefaultProjectName('/x/магазин'), 'magazin');
     assert.notEqual(getDefaultProjectName('/x/予約システム'), getDefaultProjectName('/x/会計システム'));
-    fc.assert(fc.property(fc.string(), (name) => assert.ok(isProjectName(getDefaultProjectName(`/x/${name}`)))));
+    await fc.assert(fc.property(fc.string(), (name) => assert.ok(isProjectName(getDefaultProjectName(`/x/${name}`)))));
   });
 
   it('locates the user folder from CTX_HOME, or else from the home folder in the environment', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SignedFile, Signer } from '../../../../../core/client/state/signed-file';
 import { removeTempDirs, tempDir } from '../../../../support/processes';
 
@@ -9,8 +9,8 @@ const key = fc.uint8Array({ minLength: 32, maxLength: 32 });
 const value = fc.dictionary(fc.string({ minLength: 1 }), fc.jsonValue(), { minKeys: 1 });
 
 describe('signed files', () => {
-  it('a signature is valid for only one key, path, file and set of fields', () => {
-    fc.assert(
+  it('a signature is valid for only one key, path, file and set of fields', async () => {
+    await fc.assert(
       fc.property(key, key, value, fc.nat(), (mine, theirs, said, at) => {
         const seal = new Signer(mine, '/shop');
         const line = seal.sign('outbox.jsonl', said);

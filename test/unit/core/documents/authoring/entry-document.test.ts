@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { HubError } from '../../../../../core/base/errors';
 import {
   fromEntryDocument,
@@ -304,7 +304,7 @@ describe("an entry's document", () => {
   ];
   const listWords = (text: string): string[] => text.match(/\w+/g) ?? [];
 
-  it('goes into a file and back with every word, and leaves its neighbors as they are', () => {
+  it('goes into a file and back with every word, and leaves its neighbors as they are', async () => {
     const blocks = fc.array(fc.constantFrom(...LITERAL_BLOCKS, ...OTHER_BLOCKS), { maxLength: 8 });
     const lineEnding = fc.constantFrom('\n', '\r\n');
     const neighbors = fc.constantFrom([], [OLDER], [NEWER], [NEWER, OLDER], [NEWER, 'Ask the platform team.']);
@@ -346,6 +346,6 @@ describe("an entry's document", () => {
         texts.length,
       );
     });
-    fc.assert(property, { seed: 1, numRuns: scaled(150, 3_000) });
+    await fc.assert(property, { seed: 1, numRuns: scaled(150, 3_000) });
   });
 });

@@ -1,7 +1,7 @@
 /** A guide's title, its passage, and the line that a result points to. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { HubError } from '../../../../../core/base/errors';
 import { toGuideView } from '../../../../../core/documents/guides/guide';
 import { describeFacts, withOverdue } from '../../../../../core/documents/guides/guide-facts';
@@ -342,7 +342,7 @@ describe('reading a guide', () => {
     assert.deepEqual([...seen], lines);
   });
 
-  it('gives any text a one-line title and a line inside its file', () => {
+  it('gives any text a one-line title and a line inside its file', async () => {
     const pieces = [
       '\n',
       '\n\n',
@@ -403,6 +403,6 @@ describe('reading a guide', () => {
         assert.ok(line >= 1 && line <= text.split('\n').length, `line ${line}`);
       },
     );
-    fc.assert(property, { seed: 1, numRuns: scaled(400, 20_000) });
+    await fc.assert(property, { seed: 1, numRuns: scaled(400, 20_000) });
   });
 });

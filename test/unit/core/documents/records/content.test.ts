@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { listAboutPaths } from '../../../../../core/model/context-files/about-paths';
 import { findLinkedPaths } from '../../../../../core/model/context-files/linked-paths';
 import { checkContent } from '../../../../../core/model/entry/entry';
@@ -55,7 +55,7 @@ const RUNS = { seed: 41, numRuns: 300 };
 const FACTS = { about: ['src/pay/'], replaces: [{ path: '', key: 'old' }], authors: ['ada', 'bob'] };
 
 describe("a record's content", () => {
-  it('brings any document to programs, agents and pages as it was written, also after a retirement', () => {
+  it('brings any document to programs, agents and pages as it was written, also after a retirement', async () => {
     const property = fc.property(lines, fc.boolean(), (documentLines, isRetired) => {
       const document = ['Intro', ...documentLines].join('\n');
       const published = recordContent({ ...FACTS, status: 'Accepted', document });
@@ -67,10 +67,10 @@ describe("a record's content", () => {
       assert.ok(getDisplayedBody(content, entry.title).endsWith(document));
       assert.equal(parseEntryFields(content).fields[0]?.text, document);
     });
-    fc.assert(property, RUNS);
+    await fc.assert(property, RUNS);
   });
 
-  it("takes nothing in a document or summary for one of ctx's fields, whatever ends its lines", () => {
+  it("takes nothing in a document or summary for one of ctx's fields, whatever ends its lines", async () => {
     const lineBreak = fc.constantFrom('\n', '\n\n', '\r', '\r\n', '\u2028', '\u2029');
     const property = fc.property(lines, lineBreak, fc.constantFrom({}, FACTS), (textLines, separator, facts) => {
       const text = textLines.join(separator);
@@ -79,14 +79,14 @@ describe("a record's content", () => {
         readFacts(recordContent(facts)),
       );
     });
-    fc.assert(property, RUNS);
+    await fc.assert(property, RUNS);
   });
 
   const publish = async (text: string, extension = 'md'): Promise<string[]> =>
     (await readFiles({ [`docs/adr/0011-a.${extension}`]: text })).records.map(recordContent);
 
   it('brings any file to a reader as one entry that names no other', async () => {
-    const property = fc.asyncProperty(lines, fc.constantFrom('\n', '\r\n'), async (textLines, lineEnd) => {
+    const property = fc.property(lines, fc.constantFrom('\n', '\r\n'), async (textLines, lineEnd) => {
       const text = adr('Use a queue', 'Accepted', textLines.join('\n').replaceAll(/<!--|[^\P{Cc}\n\t]/gu, ' '));
       const [content = '', ...others] = await publish(text.replaceAll('\n', lineEnd));
       const { title, label, document } = toEntryJson(receive(content)) as Record<string, unknown>;

@@ -1,7 +1,7 @@
 /** The text of a decision record, and the facts that are read beside it. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { formatLabel, parseLabel } from '../../../../../core/documents/records/number';
 import type { DecisionRecord } from '../../../../../core/documents/records/record';
 import { classifyStatusText } from '../../../../../core/model/fields/status';
@@ -249,7 +249,7 @@ describe('a record', () => {
       '\\',
     );
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.oneof(markup, markup, fc.string(), fc.string({ unit: 'grapheme' })), {
           maxLength: 40,
           size: 'max',

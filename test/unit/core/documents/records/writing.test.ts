@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse } from 'yaml';
 import { editStatus, omitStatus, removeSupersedes } from '../../../../../core/documents/records/writing/edit-status';
 import { nameRecord } from '../../../../../core/documents/records/writing/file-name';
@@ -234,7 +234,7 @@ describe('writing a record', () => {
   const mix = (...parts: string[]) =>
     fc.array(fc.constantFrom(...parts), { minLength: 1, maxLength: 30 }).map((texts) => texts.join(''));
 
-  it('keeps any title as text, in front matter and in the file name', () => {
+  it('keeps any title as text, in front matter and in the file name', async () => {
     const titles = mix('a', '1', 'null', ': x', ' #', '"', "'", '../', '\\', '$&', '[', '<!--', '決', '---', '|');
     const check = (title: string): void => {
       const text = follow(NEIGHBOR, { ...RECORD, title });
@@ -245,10 +245,10 @@ describe('writing a record', () => {
       );
       assert.match(nameRecord(title, RECORD.day, [], []).name, /^0001-[\p{L}\d-]{1,60}\.md$/u);
     };
-    fc.assert(fc.property(titles, check), { seed: 1, numRuns: 300 });
+    await fc.assert(fc.property(titles, check), { seed: 1, numRuns: 300 });
   });
 
-  it("keeps the user's text with any model, and any record's other text with a new status", () => {
+  it("keeps the user's text with any model, and any record's other text with a new status", async () => {
     const texts = mix(
       '\n',
       '\n\n',
@@ -275,6 +275,6 @@ describe('writing a record', () => {
         text.split('Our own words stay here.').length,
       );
     };
-    fc.assert(fc.property(texts, check), { seed: 1, numRuns: 1_000 });
+    await fc.assert(fc.property(texts, check), { seed: 1, numRuns: 1_000 });
   });
 });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { fromMarkdown } from 'mdast-util-from-markdown';
 import {
   buildAgentPacket,
@@ -69,8 +69,8 @@ const anyLocal = fc
   .map(({ content, type }) => entry(content, { type }));
 
 describe('agent context packet', () => {
-  it('never exceeds its budget and contains only whole entries', () => {
-    fc.assert(
+  it('never exceeds its budget and contains only whole entries', async () => {
+    await fc.assert(
       fc.property(
         fc.array(anyLocal, { maxLength: 12 }),
         fc.array(anyShared, { maxLength: 12 }),
@@ -97,8 +97,8 @@ describe('agent context packet', () => {
     }
   });
 
-  it('puts shared entries in code fences with their provenance, so they are never parsed as Markdown', () => {
-    fc.assert(
+  it('puts shared entries in code fences with their provenance, so they are never parsed as Markdown', async () => {
+    await fc.assert(
       fc.property(
         fc.array(anyLocal, { maxLength: 3 }),
         fc.array(anyShared, { minLength: 1, maxLength: 5 }),

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { splitGuidelines } from '../../../../../core/integrations/agent/guideline-passages';
 import { formatAgentBlock } from '../../../../../core/rules/base/agent-block';
 import { scaled } from '../../../../support/scale';
@@ -15,7 +15,7 @@ describe('splitGuidelines', () => {
     ]);
   });
 
-  it('returns single lines that point to where they start, for any text', () => {
+  it('returns single lines that point to where they start, for any text', async () => {
     const fragment = fc.constantFrom('\n', '\r\n', '- ', '1. ', '#', '```', '|', ' ', '\t', 'word', '漢');
     const property = fc.property(fc.string({ unit: fragment, maxLength: 60 }), (text) => {
       for (const { line, content } of splitGuidelines(text)) {
@@ -23,6 +23,6 @@ describe('splitGuidelines', () => {
         assert.ok(firstWord !== '' && !content.includes('\n') && text.split('\n')[line - 1]?.includes(firstWord));
       }
     });
-    fc.assert(property, { seed: 1, numRuns: scaled(200, 20_000) });
+    await fc.assert(property, { seed: 1, numRuns: scaled(200, 20_000) });
   });
 });

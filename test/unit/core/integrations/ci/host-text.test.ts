@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { getProjectSuffix, getShareSecretName } from '../../../../../core/integrations/ci/project-slug';
 import {
   formatUpdateDescription,
@@ -41,8 +41,8 @@ function createUpdate(text: string, count = 1): ProposedUpdate {
 }
 
 describe('text for GitHub and GitLab', () => {
-  it('keeps untrusted text from becoming a mention, a quick action, a link, HTML or a closing keyword', () => {
-    fc.assert(
+  it('keeps untrusted text from becoming a mention, a quick action, a link, HTML or a closing keyword', async () => {
+    await fc.assert(
       fc.property(untrustedText, (text) => {
         const markdown = formatUpdateDescription(createUpdate(text));
         assert.doesNotMatch(markdown, /@\w|^\s*\/|Closes #|\[skip ci\]/m);

@@ -4,7 +4,7 @@
  */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseImportFile } from '../../../../../core/integrations/import/parse-file';
 
 const FILES = [
@@ -46,9 +46,9 @@ const heading = fc
 const front = fc.constantFrom('', '', '---\ntitle: "§: §"\nglobs: *.ts,*.§\ndate: 2024-01-02\n---\n\n');
 
 describe('importing any text', () => {
-  it('puts each word in an entry or reports it in a note', () => {
+  it('puts each word in an entry or reports it in a note', async () => {
     const parts = fc.array(fc.oneof(block, heading), { minLength: 1, maxLength: 14 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...FILES), front, parts, (file, above, blocks) => {
         // `---` on the first line starts front matter, which is rejected unless it is valid YAML.
         fc.pre(above !== '' || blocks[0] !== '---');

@@ -1,7 +1,7 @@
 /** AsciiDoc and reStructuredText become the Markdown that shows the same words, code and links. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { HubError } from '../../../../../core/base/errors';
 import { convertToMarkdown } from '../../../../../core/documents/records/formats/markup-to-markdown';
 
@@ -76,12 +76,12 @@ describe('converting markup', () => {
       for (const [source, markdown] of cases) assert.equal(convert(extension, source), markdown);
     });
 
-    it(`converts or clearly rejects any mix of .${extension} lines`, () => {
+    it(`converts or clearly rejects any mix of .${extension} lines`, async () => {
       const lines = cases.flatMap(([source]) => source.split('\n'));
       const line = fc
         .tuple(fc.constantFrom('', '', '', '  '), fc.constantFrom(...lines))
         .map((parts) => parts.join(''));
-      fc.assert(
+      await fc.assert(
         fc.property(fc.array(line, { maxLength: 30, size: 'max' }), (parts) => {
           try {
             assert.doesNotMatch(convert(extension, parts.join('\n')), /undefined|NaN|\0/);

@@ -1,7 +1,7 @@
 /** Replacements between imported decision records, and the statuses that they are read from. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { convertSources, parseSource } from '../../../../../core/integrations/import/convert-sources';
 import { linkReplacements } from '../../../../../core/integrations/import/link-replacements';
 import { sha256 } from '../../../../../core/machine/files/sha256';
@@ -285,7 +285,7 @@ describe('replacements between imported records', () => {
     assert.equal(notes.length, 1);
   });
 
-  it('lose no other words and form no cycle, whatever the records say', () => {
+  it('lose no other words and form no cycle, whatever the records say', async () => {
     const pieces = [
       'Superseded by ',
       'Supersedes ',
@@ -298,7 +298,7 @@ describe('replacements between imported records', () => {
       '2',
     ].concat('\n', '\n\n', '\n* ', ', ', '. ', ': ', '(', ')', '[', '**', 'a~~', ' § ', ' § ', '\n\n## Links\n\n');
     const text = fc.array(fc.constantFrom(...pieces), { maxLength: 9 }).map((parts) => parts.join(''));
-    fc.assert(
+    await fc.assert(
       fc.property(text, text, (older, newer) => {
         let count = 0;
         const [first = '', second = ''] = [older, newer].map((part) =>

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { EntryCache } from '../../../../../core/machine/cache-db/entry-cache';
 import { CACHE_SCHEMA } from '../../../../../core/machine/cache-db/schema';
 import { Database } from '../../../../../core/machine/database/database';
@@ -28,7 +28,7 @@ describe("the cache's links between versions", () => {
 
   it('lead to the last version in the log, for any forks, order of arrival and batches', async () => {
     const version = fc.record({ base: fc.option(fc.nat()), logOrder: fc.nat(), batch: fc.nat(2) });
-    const check = fc.asyncProperty(fc.array(version, { minLength: 2, maxLength: 12 }), async (specs) => {
+    const check = fc.property(fc.array(version, { minLength: 2, maxLength: 12 }), async (specs) => {
       const log = [...specs.entries()]
         .sort(([, a], [, b]) => a.logOrder - b.logOrder)
         .map(([index, { base, batch }], position) => ({

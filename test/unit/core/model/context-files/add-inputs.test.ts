@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { HubError } from '../../../../../core/base/errors';
 import { addInputs, type AddOutcome, parseText } from '../../../../../core/model/context-files/add-inputs';
 import type { EntryInput } from '../../../../../core/model/context-files/model';
@@ -34,8 +34,8 @@ const told = (outcome: AddOutcome | undefined): unknown =>
 
 describe('addInputs', () => {
   for (const type of ['learning', 'convention', 'task'] as const) {
-    it(`adding a batch equals adding one at a time: ${type}`, () => {
-      fc.assert(
+    it(`adding a batch equals adding one at a time: ${type}`, async () => {
+      await fc.assert(
         fc.property(fc.constantFrom(...FILES), inputs(type), (file, given) => {
           const options = { type, getNewFile: () => 'FILE.md', template: '', matchContent: true };
           const add = (text: string, batch: EntryInput[]) =>
@@ -55,8 +55,8 @@ describe('addInputs', () => {
       );
     });
 
-    it(`finds the same duplicates and conflicts with one file per entry: ${type}`, () => {
-      fc.assert(
+    it(`finds the same duplicates and conflicts with one file per entry: ${type}`, async () => {
+      await fc.assert(
         fc.property(inputs(type), inputs(type), (first, second) => {
           const outcomesWith = (getNewFile: (input: EntryInput) => string) => {
             const options = { type, getNewFile, template: '', matchContent: true };

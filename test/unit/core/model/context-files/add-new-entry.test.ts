@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { addInputs, parseText } from '../../../../../core/model/context-files/add-inputs';
 import { addNewEntry, type NewEntryAddition } from '../../../../../core/model/context-files/add-new-entry';
 import type { EntryInput } from '../../../../../core/model/context-files/model';
@@ -26,9 +26,9 @@ function addToWholeFile(text: string, input: EntryInput) {
 
 const summarize = (addition: NewEntryAddition | undefined) => ({ text: addition?.change.text, added: addition?.added });
 
-function assertSameAsWholeFile(texts: fc.Arbitrary<string>, inputs: fc.Arbitrary<EntryInput>): void {
+async function assertSameAsWholeFile(texts: fc.Arbitrary<string>, inputs: fc.Arbitrary<EntryInput>): Promise<void> {
   let resultCount = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(texts, inputs, (text, input) => {
       const addition = addNewEntry(FILE, text, input);
       if (addition === undefined) return;
@@ -63,13 +63,13 @@ describe('addNewEntry', () => {
     assert.equal(addNewEntry(FILE, '## General\n\n- Use tabs\n-\n> A quote\n', input), undefined);
   });
 
-  it('gives a decision the result of parsing the whole file first, or none', () => {
+  it('gives a decision the result of parsing the whole file first, or none', async () => {
     const dates = fc.constantFrom('2027-01-01-120000', '2026-06-01-120000', '2026-01-01-120000');
     const inputs = fc.tuple(dates, fc.constantFrom(...BODIES)).map(([date, body]) => toInput(date, body));
-    assertSameAsWholeFile(DECISION_FILES, inputs);
+    await assertSameAsWholeFile(DECISION_FILES, inputs);
   });
 
-  it('gives a convention or task the result of parsing the whole file first, or none', () => {
+  it('gives a convention or task the result of parsing the whole file first, or none', async () => {
     const inputs = fc
       .record({
         type: fc.constantFrom('convention' as const, 'task' as const),
@@ -77,6 +77,6 @@ describe('addNewEntry', () => {
         body: fc.constantFrom('', '', ...BODIES),
       })
       .map((parts) => ({ ...toInput('2027-01-01-120000', ''), ...parts }));
-    assertSameAsWholeFile(LIST_FILES, inputs);
+    await assertSameAsWholeFile(LIST_FILES, inputs);
   });
 });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { addInputs, parseText } from '../../../../../core/model/context-files/add-inputs';
 import { applySplice } from '../../../../../core/model/context-files/insert';
 import { parseContext } from '../../../../../core/model/context-files/parse';
@@ -123,7 +123,7 @@ describe('entry boundaries', () => {
     );
   });
 
-  it('never add a line that the file lacks, or overlap, in any document', () => {
+  it('never add a line that the file lacks, or overlap, in any document', async () => {
     const parts = [
       A,
       B,
@@ -142,7 +142,7 @@ describe('entry boundaries', () => {
       '',
     ];
     const texts = fc.array(fc.constantFrom(...parts), { maxLength: 25 }).map((lines) => `# D\n${lines.join('\n')}`);
-    fc.assert(
+    await fc.assert(
       fc.property(texts, (text) => {
         const { entries } = parseContext('decision', text);
         for (const [index, { content, span }] of entries.entries()) {

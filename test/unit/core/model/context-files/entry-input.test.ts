@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { HubError } from '../../../../../core/base/errors';
 import {
   checkInput,
@@ -142,7 +142,7 @@ describe('inputs', () => {
     assert.equal(cleaned.body, undefined);
   });
 
-  it('round-trip with any text', () => {
+  it('round-trip with any text', async () => {
     const words = fc
       .array(
         fc.oneof(
@@ -199,7 +199,7 @@ describe('inputs', () => {
       convention: '# C\n\n## General\n\n- a\n- b\n',
       task: '# T\n',
     };
-    fc.assert(
+    await fc.assert(
       fc.property(inputs, (wanted) => {
         try {
           checkInput(wanted);

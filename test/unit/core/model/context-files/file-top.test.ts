@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseText } from '../../../../../core/model/context-files/add-inputs';
 import { parseFileTop } from '../../../../../core/model/context-files/file-top';
 import { findEntryTails } from '../../../../../core/model/context-files/loose-sections';
@@ -33,9 +33,9 @@ describe('parseFileTop', () => {
   for (const [situation, text] of Object.entries(dependentFiles))
     it(`gives no result if ${situation}`, () => assert.equal(parseFileTop('decision', text), undefined));
 
-  it('gives the first entry of the whole file, on which the others never depend, or nothing', () => {
+  it('gives the first entry of the whole file, on which the others never depend, or nothing', async () => {
     let resultCount = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(DECISION_FILES, (text) => {
         const top = parseFileTop('decision', text);
         if (top === undefined) return;

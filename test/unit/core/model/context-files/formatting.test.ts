@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { format } from 'prettier';
 import { hashUnformatted } from '../../../../../core/client/project/import-history';
 import { removeFormatting } from '../../../../../core/model/context-files/formatting';
@@ -31,7 +31,7 @@ describe('removeFormatting', () => {
   it('gives the same result before and after Prettier', async () => {
     const document = fc.shuffledSubarray(BLOCKS, { minLength: 1 }).map((blocks) => blocks.join('\n\n'));
     await fc.assert(
-      fc.asyncProperty(document, fc.constantFrom('always', 'never'), async (text, proseWrap) => {
+      fc.property(document, fc.constantFrom('always', 'never'), async (text, proseWrap) => {
         const formatted = await format(text, { parser: 'markdown', proseWrap, printWidth: 30 });
         assert.equal(removeFormatting(formatted), removeFormatting(text));
       }),
@@ -83,8 +83,8 @@ describe('removeFormatting', () => {
       assert.notEqual(removeFormatting(before), removeFormatting(after));
   });
 
-  it('accepts any text', () => {
+  it('accepts any text', async () => {
     const text = fc.array(fc.constantFrom(...Array.from('`*_\\|->~ \n\r\t1.a<:'), '```'), { maxLength: 60 });
-    fc.assert(fc.property(text, (parts) => !removeFormatting(parts.join('')).includes('\r')));
+    await fc.assert(fc.property(text, (parts) => !removeFormatting(parts.join('')).includes('\r')));
   });
 });

@@ -1,7 +1,7 @@
 /** Handwritten text in a `.context` file is either parsed as an entry or reported with a suggested fix. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { diagnose } from '../../../../../core/model/context-files/diagnose';
 import { parseContext } from '../../../../../core/model/context-files/parse';
 import type { EntryType } from '../../../../../core/model/entry/entry';
@@ -36,8 +36,8 @@ const TEXTS: Readonly<Record<EntryType, readonly string[]>> = {
 
 describe('a .context file written by hand', () => {
   for (const [type, texts] of Object.entries(TEXTS) as [EntryType, readonly string[]][]) {
-    it(`never has a ${type} silently ignored`, () => {
-      fc.assert(
+    it(`never has a ${type} silently ignored`, async () => {
+      await fc.assert(
         fc.property(fc.array(fc.constantFrom(...texts), { minLength: 1, maxLength: 8 }), (blocks) => {
           let count = 0;
           const text = `# Title\n\n## Section\n\n${blocks.join('\n\n')}\n`.replaceAll('§', () => `word${count++}q`);

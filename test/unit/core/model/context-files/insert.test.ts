@@ -1,7 +1,7 @@
 /** Adding an entry only inserts text. All existing bytes stay the same, and the other entries are parsed as before. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { applySplice } from '../../../../../core/model/context-files/insert';
 import type { EntryInput } from '../../../../../core/model/context-files/model';
 import { parseContext } from '../../../../../core/model/context-files/parse';
@@ -178,7 +178,7 @@ describe('insertEntries', () => {
     assert.throws(() => insertEntry('# T\n', input('task', { section: 'themes' })), { code: 'invalid' });
   });
 
-  it('never inserts inside a comment, code or a managed block, in any document', () => {
+  it('never inserts inside a comment, code or a managed block, in any document', async () => {
     const LINES = [
       '',
       '',
@@ -206,7 +206,7 @@ describe('insertEntries', () => {
     ];
     const document = fc.array(fc.constantFrom(...LINES), { maxLength: 14 }).map((lines) => lines.join('\n'));
     const section = fc.constantFrom(undefined, 'A', 'B');
-    fc.assert(
+    await fc.assert(
       fc.property(document, fc.constantFrom(...ENTRY_TYPES), section, (text, type, where) => {
         const bullets = type === 'task' || type === 'convention';
         try {

@@ -1,7 +1,7 @@
 /** Which text in an entry counts as a path, and where a code host link may lead. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { findLinkedPaths, findLinkFolder, toCodeHostUrl } from '../../../../../core/model/context-files/linked-paths';
 import { addLinkFolder, formatFileVia, parseFileVia } from '../../../../../core/model/entry/file-via';
 import { splitAtPaths } from '../../../../../core/model/entry/path-words';
@@ -61,7 +61,7 @@ describe('the paths in an entry', () => {
     assert.deepEqual(splitAtPaths('billing (a/b.md).', targets), [['billing ('], ['a/b.md', 1], [').']]);
   });
 
-  it("never leads out of the project's folder on the code host", () => {
+  it("never leads out of the project's folder on the code host", async () => {
     const parts = [
       '..',
       '.',
@@ -86,7 +86,7 @@ describe('the paths in an entry', () => {
       [...findLinkedPaths(chosen.join('')).values()].every((path) =>
         new URL(toCodeHostUrl(filesUrl, path)).href.startsWith(filesUrl),
       );
-    fc.assert(fc.property(fc.array(fc.constantFrom(...parts), { maxLength: 20, size: 'max' }), isConfined), {
+    await fc.assert(fc.property(fc.array(fc.constantFrom(...parts), { maxLength: 20, size: 'max' }), isConfined), {
       numRuns: scaled(1_000, 100_000),
     });
   });

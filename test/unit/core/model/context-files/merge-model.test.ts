@@ -1,7 +1,7 @@
 /** Compares the merge of random changes on two branches with a model that knows which entry each change was made to. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { renderIdComment } from '../../../../../core/model/context-files/comments';
 import { mergeContext, type MergeLines } from '../../../../../core/model/context-files/merge';
 import { hasHeadingEntries, parseContext } from '../../../../../core/model/context-files/parse';
@@ -155,7 +155,7 @@ const changes = (kinds: readonly Change['kind'][]): fc.Arbitrary<Change[]> =>
  * Merges random branches in both directions, and checks each clean result against the model.
  * @returns how many merges were clean, and how many stopped
  */
-function checkMerges(kinds: readonly Change['kind'][], mustBeClean: (one: Branch, two: Branch) => boolean) {
+async function checkMerges(kinds: readonly Change['kind'][], mustBeClean: (one: Branch, two: Branch) => boolean) {
   const counts = { clean: 0, stopped: 0 };
   const type = fc.constantFrom(...ENTRY_TYPES);
   const property = fc.property(type, baseFile, changes(kinds), changes(kinds), (entryType, base, first, second) => {
@@ -179,22 +179,22 @@ function checkMerges(kinds: readonly Change['kind'][], mustBeClean: (one: Branch
       }
     }
   });
-  fc.assert(property, { seed: 161, numRuns: scaled(300, 10_000) });
+  await fc.assert(property, { seed: 161, numRuns: scaled(300, 10_000) });
   return counts;
 }
 
 describe('merging random changes', () => {
-  it('loses, doubles, revives and misfiles nothing, whichever side is ours', () => {
-    const { clean, stopped } = checkMerges([...ENTRY_CHANGES, ...HEADING_CHANGES], () => false);
+  it('loses, doubles, revives and misfiles nothing, whichever side is ours', async () => {
+    const { clean, stopped } = await checkMerges([...ENTRY_CHANGES, ...HEADING_CHANGES], () => false);
     assert.ok(stopped > 0 && clean > stopped, `${clean} clean, ${stopped} stopped`);
   });
 
-  it('never stops at additions', () => {
-    checkMerges(['add', 'add section'], () => true);
+  it('never stops at additions', async () => {
+    await checkMerges(['add', 'add section'], () => true);
   });
 
-  it('never stops at changes to different entries', () => {
+  it('never stops at changes to different entries', async () => {
     const areApart = (one: Branch, two: Branch): boolean => [...one.touched].every((name) => !two.touched.has(name));
-    assert.ok(checkMerges(ENTRY_CHANGES, areApart).stopped > 0);
+    assert.ok((await checkMerges(ENTRY_CHANGES, areApart)).stopped > 0);
   });
 });

@@ -1,7 +1,7 @@
 /** Two versions of a `.context` file are merged entry by entry, without losing, mixing or duplicating entries. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { format } from 'prettier';
 import { applySplices, insertEntries, setTaskState } from '../../../../../core/model/context-files/insert';
 import { mergeContext, type MergeLines, type MergeResult } from '../../../../../core/model/context-files/merge';
@@ -51,8 +51,8 @@ const side = fc.record({
 });
 
 describe('merging .context files', () => {
-  it('keeps additions, edits and deletions, and stops if both sides changed one entry', () => {
-    fc.assert(
+  it('keeps additions, edits and deletions, and stops if both sides changed one entry', async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...ENTRY_TYPES), fc.nat(5), side, side, (type, size, one, two) => {
         const old = Array.from({ length: size }, (_, index) => inputOf(type, `old-${index}`, 5 * (index + 1)));
         const base = withEntries(type, getFileTemplate(type), old);

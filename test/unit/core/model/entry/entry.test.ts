@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ERROR_CODE_INFO, HubError, LOCAL_CODES, WIRE_CODES } from '../../../../../core/base/errors';
 import { MAX_CONTENT_BYTES } from '../../../../../core/base/limits';
 import {
@@ -60,8 +60,8 @@ describe('entry', () => {
     it(`rejects ${what}`, () => assert.equal(codeOf(more), 'invalid'));
   }
 
-  it('normalization is idempotent', () => {
-    fc.assert(
+  it('normalization is idempotent', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.constantFrom('a', ' ', '\t', '\r', '\n', '\r\n', '\uFEFF', 'é')), (parts) => {
         const once = normalizeContent(parts.join(''));
         assert.equal(normalizeContent(once), once);

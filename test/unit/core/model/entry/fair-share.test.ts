@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { selectFairShare } from '../../../../../core/model/entry/version-chains';
 
 interface Item {
@@ -32,8 +32,8 @@ describe('fair share', () => {
     .array(fc.record({ origin: fc.constantFrom('a', 'b', 'c', 'd'), size: fc.integer({ min: 1, max: 3 }) }))
     .map((all) => all.map((entry, age) => ({ ...entry, age })));
 
-  it('never brings back an evicted item, so trimming in steps equals trimming once', () => {
-    fc.assert(
+  it('never brings back an evicted item, so trimming in steps equals trimming once', async () => {
+    await fc.assert(
       fc.property(items, fc.nat(40), fc.nat(40), (all, room, newer) => {
         const once = selectFairShare(all, room);
         const before = selectFairShare(all.slice(newer), room);
@@ -42,8 +42,8 @@ describe('fair share', () => {
     );
   });
 
-  it('never exceeds the capacity', () => {
-    fc.assert(
+  it('never exceeds the capacity', async () => {
+    await fc.assert(
       fc.property(items, fc.nat(40), (all, room) => {
         const taken = [...selectFairShare(all, room, ({ size }) => size)].reduce((sum, { size }) => sum + size, 0);
         assert.ok(taken <= room);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { format } from 'prettier';
 import { checkInput } from '../../../../../core/model/context-files/entry-input';
 import { removeFormatting } from '../../../../../core/model/context-files/formatting';
@@ -56,8 +56,8 @@ describe('titles in references', () => {
     assert.equal(formatReference({ origin: 'web', id: 'a', title: 'Secret plan' }), '(web/a)');
   });
 
-  it('are not part of the content, and hide no references in a text that was shared with them', () => {
-    fc.assert(
+  it('are not part of the content, and hide no references in a text that was shared with them', async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...ENTRY_TYPES), titles, (type, title) => {
         const { content, legacyContent, tags } = read(type, write(type, title));
         const untitled = read(type, write(type));

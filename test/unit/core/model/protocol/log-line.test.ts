@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ENTRY_TYPES, type StoredMark, type StoredEntry } from '../../../../../core/model/entry/entry';
 import {
   readAscii,
@@ -102,8 +102,8 @@ describe('log line', () => {
     );
   });
 
-  it('splits into the bytes its digest is computed from', () => {
-    fc.assert(
+  it('splits into the bytes its digest is computed from', async () => {
+    await fc.assert(
       fc.property(anyEntry, (input) => {
         const previous = computeEmptyLogDigest(HUB_ID, sha256);
         const line = lineText(sha256, input, previous, input.sequence);
@@ -168,9 +168,9 @@ describe('log line', () => {
       assert.equal(decodeJsonString(bytes(other)), undefined);
   });
 
-  it('serializes any content and meta as standard JSON', () => {
+  it('serializes any content and meta as standard JSON', async () => {
     const any = fc.string({ unit: 'binary', maxLength: 30 });
-    fc.assert(
+    await fc.assert(
       fc.property(any, fc.option(any), (text, tool) => {
         const given = entry({ content: text, supersedes: 'e-0', ...(tool === null ? {} : { meta: { tool } }) });
         const { text: line, digest } = lineText(sha256, given, computeEmptyLogDigest(HUB_ID, sha256), 1);

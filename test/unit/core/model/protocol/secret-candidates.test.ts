@@ -1,7 +1,7 @@
 /** The scanner skips most of a text. It must find the same words as a reader that looks at every character. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { findCandidates } from '../../../../../core/model/protocol/secret-candidates';
 import { scaled } from '../../../../support/scale';
 import { CLEAN_TEXTS, secretSamples } from '../../../../support/secret-samples';
@@ -35,10 +35,10 @@ describe('the words that may be secrets', () => {
     for (const text of [...CLEAN_TEXTS, ...secretSamples(1).map((sample) => sample.text)]) assertSameCandidates(text);
   });
 
-  it('are all found, whatever their lengths and separators', () => {
+  it('are all found, whatever their lengths and separators', async () => {
     const word = fc.string({ unit: fc.constantFrom(...'aaabZZ09_-./*+@'.split('')), maxLength: 18, size: 'max' });
     const separator = fc.string({ unit: fc.constantFrom(...SEPARATORS.split(''), '😀'), maxLength: 3 });
     const text = fc.array(fc.tuple(word, separator)).map((parts) => parts.flat().join(''));
-    fc.assert(fc.property(text, assertSameCandidates), { seed: 1, numRuns: scaled(2_000, 100_000) });
+    await fc.assert(fc.property(text, assertSameCandidates), { seed: 1, numRuns: scaled(2_000, 100_000) });
   });
 });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { HubError } from '../../../../../core/base/errors';
 import { MAX_JSON_VALUES, parseStrictJson } from '../../../../../core/model/protocol/strict-json';
 import { assertFast } from '../../../../support/rules';
@@ -74,11 +74,11 @@ describe('strict JSON', () => {
     assert.deepEqual(parseStrictJson('{"a":"a\\"b:{,\\\\"}'), { a: 'a"b:{,\\' });
   });
 
-  it('agrees with JSON.parse on valid input', () => {
+  it('agrees with JSON.parse on valid input', async () => {
     const json = fc
       .json({ maxDepth: 6, stringUnit: 'binary' })
       .filter((text) => !/__proto__|constructor|prototype/.test(text));
-    fc.assert(
+    await fc.assert(
       fc.property(json, (text) => {
         const keys = /"(?:[^"\\]|\\.)*"\s*:/g;
         fc.pre((text.match(keys) ?? []).length < 64);
@@ -87,9 +87,9 @@ describe('strict JSON', () => {
     );
   });
 
-  it('throws only its own error type', () => {
+  it('throws only its own error type', async () => {
     const piece = fc.constantFrom('{', '}', '[', ']', ':', ',', '"', '\\', 'a', '0', ' ', '\\u', 'd800', 'null');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 40 }), (pieces) => void refused(pieces.join(''))),
       {
         numRuns: 2000,

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { HubError } from '../../../../../core/base/errors';
 import {
   crc32Hex,
@@ -29,12 +29,12 @@ describe('token', () => {
     assert.equal(crc32Hex(''), '00000000');
   });
 
-  it('round-trips', () => {
-    fc.assert(fc.property(token, (parts) => assert.deepEqual(parseToken(formatToken(parts)), parts)));
+  it('round-trips', async () => {
+    await fc.assert(fc.property(token, (parts) => assert.deepEqual(parseToken(formatToken(parts)), parts)));
   });
 
-  it('is rejected if any one character is changed, removed or added', () => {
-    fc.assert(
+  it('is rejected if any one character is changed, removed or added', async () => {
+    await fc.assert(
       fc.property(token, fc.nat(), fc.constantFrom('0', 'f', 'g', '_', ' ', 'A', ''), (parts, at, put) => {
         const text = formatToken(parts);
         const where = at % text.length;

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { HubError, WIRE_CODES, type ErrorCode } from '../../../../../core/base/errors';
 import { utf8Length, type PublishedEntry } from '../../../../../core/model/entry/entry';
 import { toWireError, type PublishResult } from '../../../../../core/model/protocol/responses';
@@ -36,9 +36,9 @@ describe('outbox batching', () => {
     assert.deepEqual(selectNextBatch([ownBase], LIMITS), [ownBase]);
   });
 
-  it('never exceeds the frame limit with more than one entry', () => {
+  it('never exceeds the frame limit with more than one entry', async () => {
     const sizes = fc.array(fc.integer({ min: 1, max: 5_000 }), { minLength: 1, maxLength: 80 });
-    fc.assert(
+    await fc.assert(
       fc.property(sizes, fc.integer({ min: 2_000, max: 20_000 }), (lengths, frame_bytes) => {
         const waiting = lengths.map((length, i) => entry(`e${i}`, '\u0001ä'.repeat(length)));
         const batch = selectNextBatch(waiting, { batch_entries: 64, frame_bytes });

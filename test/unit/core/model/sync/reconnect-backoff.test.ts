@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { getMaxBackoffMs, pickBackoffMs } from '../../../../../core/model/sync/reconnect-backoff';
 
 describe('backoff', () => {
@@ -10,8 +10,8 @@ describe('backoff', () => {
     );
   });
 
-  it('uses full jitter, from zero up to the limit', () => {
-    fc.assert(
+  it('uses full jitter, from zero up to the limit', async () => {
+    await fc.assert(
       fc.property(fc.nat(100), fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }), (failures, random) => {
         const ms = pickBackoffMs(failures, () => random);
         assert.ok(Number.isInteger(ms) && ms >= 0 && ms <= getMaxBackoffMs(failures));

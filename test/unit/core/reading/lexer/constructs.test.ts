@@ -1,7 +1,7 @@
 /** Every construct that the lexer knows, on every surface that prints from it. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { renderTerminalMarkdown } from '../../../../../cli/common/terminal-markdown';
 import { decodeEntities } from '../../../../../core/model/entry/text-symbols';
 import { lexPage } from '../../../../../core/reading/lexer/lex-page';
@@ -259,7 +259,7 @@ describe('a construct', () => {
       assert.match(SURFACES['page']?.(markdown) ?? '', /run\W+this\W+script\W+now/, markdown);
   });
 
-  it('loses no word when it is cut short, nested or mixed with others', () => {
+  it('loses no word when it is cut short, nested or mixed with others', async () => {
     const lines = CONSTRUCTS.flatMap(([, markdown]) => markdown.split('\n')).filter((line) => !line.includes('['));
     const line = fc.oneof(fc.constantFrom(...lines), fc.constantFrom('', 'WORD', 'A WORD.', '- WORD'));
     const indented = fc.tuple(fc.constantFrom('', '', '', '  ', '    ', '> '), line).map((parts) => parts.join(''));
@@ -272,7 +272,7 @@ describe('a construct', () => {
           assert.ok(printed.includes(word), `The ${surface} lacks ${word}`);
       }
     });
-    fc.assert(property, { seed: 1, numRuns: scaled(150, 20_000) });
+    await fc.assert(property, { seed: 1, numRuns: scaled(150, 20_000) });
   });
 
   it('is read in linear time, however often it is left open', () => {

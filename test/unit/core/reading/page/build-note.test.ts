@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { buildNoteText } from '../../../../../core/reading/page/build-note';
 import { escapeHtml, printHtml } from '../../../../../core/reading/page/print-html';
 
@@ -28,9 +28,9 @@ describe("a note's text", () => {
   ] as const)
     it(`formats ${JSON.stringify(markdown)}`, () => assert.equal(toHtml(markdown, 'markdown'), html));
 
-  it('has no heading, image, script, command or control character', () => {
+  it('has no heading, image, script, command or control character', async () => {
     const texts = fc.array(fc.constantFrom(...PIECES), { maxLength: 12 }).map((pieces) => pieces.join(''));
-    fc.assert(
+    await fc.assert(
       fc.property(texts, (text) => {
         const html = toHtml(text, 'markdown');
         for (const [, tag = ''] of html.matchAll(/<(\w+)/g)) assert.match(tag, ALLOWED_TAG);

@@ -1,7 +1,7 @@
 /** What every form of a page keeps and leaves out. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { buildPage } from '../../../../../core/reading/page/build-page';
 import { printHtml } from '../../../../../core/reading/page/print-html';
 import { scaled } from '../../../../support/scale';
@@ -12,7 +12,7 @@ for (const form of ['document', 'fields', 'value'] as const)
   describe(`a page in the form "${form}"`, () => {
     const render = (text: string): string => printHtml(buildPage({ form, text }, {}).body, ({ code }) => code);
 
-    it('has every word of a table, wherever its pipes are', () => {
+    it('has every word of a table, wherever its pipes are', async () => {
       const row = fc.array(fc.constantFrom(...CELL_PARTS), { maxLength: 12 }).map((parts) => parts.join(''));
       const header = fc.oneof(fc.constantFrom('| WORD | WORD |', '| | |', 'WORD | `WORD | WORD`'), row);
       const place = fc.constantFrom(['', ''], ['> ', '> '], ['- ', '  '], ['**Context**: ', ''], ['[^a]: ', '    ']);
@@ -24,7 +24,7 @@ for (const form of ['document', 'fields', 'value'] as const)
         const listWords = (source: string): string[] => Array.from(source.match(/w\d+/g) ?? []).sort();
         assert.deepEqual(listWords(render(text).replaceAll(/<[^>]*>/g, ' ')), listWords(text), text);
       });
-      fc.assert(property, { numRuns: scaled(300, 20_000) });
+      await fc.assert(property, { numRuns: scaled(300, 20_000) });
     });
 
     it('leaves out a definition that a link uses or that names a section, and collapses any other', () => {
@@ -82,7 +82,7 @@ describe("a site generator's note", () => {
     assert.equal(render('```\n:::tip\nOne\n:::\n```'), '<pre>:::tip\nOne\n:::</pre>');
   });
 
-  it('keeps every word, and lets no markup through', () => {
+  it('keeps every word, and lets no markup through', async () => {
     const start = fc.constantFrom('!!! note', '??? tip', ':::note', '::::{tip}', ':::', '::::', '', '    ', '\t', '- ');
     const rest = fc.constantFrom('', ' WORD', ' "WORD"', ' "WORD" WORD', '[WORD]', ' <script>WORD');
     const property = fc.property(fc.array(fc.tuple(start, rest)), (lines) => {
@@ -100,6 +100,6 @@ describe("a site generator's note", () => {
       );
       assert.doesNotMatch(html, /<script/);
     });
-    fc.assert(property, { numRuns: scaled(300, 20_000) });
+    await fc.assert(property, { numRuns: scaled(300, 20_000) });
   });
 });

@@ -1,7 +1,7 @@
 /** Where the links in a guide or a record lead, from its file to its page. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { formatGuideLink, parseGuideLink } from '../../../../../core/documents/guides/guide-link';
 import { parseGuide } from '../../../../../core/documents/guides/parse-guide';
 import { describeGuideText, resolvePathTargets } from '../../../../../core/machine/cache-db/path-targets';
@@ -144,7 +144,7 @@ describe("a page's links", () => {
   it("gives a heading the anchor that its author has set, and doesn't show that", () =>
     assert.equal(render('## Retries {#again}'), '<h2 id="text-retries"><span id="text-again"></span>Retries</h2>'));
 
-  it('leads only to a known page or into the repository, whatever the link is', () => {
+  it('leads only to a known page or into the repository, whatever the link is', async () => {
     const parts = [
       '..',
       '.',
@@ -173,7 +173,7 @@ describe("a page's links", () => {
         const [file = ''] = target.split('#');
         return Object.keys(FILES).some((known) => known.startsWith(file)) || new URL(target).href.startsWith(HOST);
       });
-    fc.assert(fc.property(hrefs, isSafe), { seed: 1, numRuns: 500 });
+    await fc.assert(fc.property(hrefs, isSafe), { seed: 1, numRuns: 500 });
   });
 });
 

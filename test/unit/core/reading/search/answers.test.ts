@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { DecisionRecord } from '../../../../../core/documents/records/record';
 import { type Answerable, answerSearch } from '../../../../../core/reading/search/answer';
 import { findExcerpts, summarizeHit, toBriefLines } from '../../../../../core/reading/search/entry-passage';
@@ -119,7 +119,7 @@ describe('the text of a search result', () => {
     assert.deepEqual(describeDocument('## Options\n\nUse Redis.', 3), [summary]);
   });
 
-  it('is at most two short lines without control characters, whatever the document', () => {
+  it('is at most two short lines without control characters, whatever the document', async () => {
     const piece = fc.constantFrom(
       'Redis ',
       '\n',
@@ -141,7 +141,7 @@ describe('the text of a search result', () => {
       assert.ok([1, 2].includes(lines.length));
       for (const line of lines) assert.match(line, /^\P{Cc}{1,1500}$/u);
     });
-    fc.assert(property, { seed: 11, numRuns: 200 });
+    await fc.assert(property, { seed: 11, numRuns: 200 });
   });
 });
 

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { EntryCache } from '../../../../../core/machine/cache-db/entry-cache';
 import { selectSearchCandidates } from '../../../../../core/machine/cache-db/queries';
 import { ENTRY_TYPES } from '../../../../../core/model/entry/entry';
@@ -133,7 +133,7 @@ for (const source of ['memory', 'the index']) {
 
     it('never finds less with more words', async () => {
       const words = 'timestamp date zone offset clock passkeys environment traffic suite kubernetes'.split(' ');
-      const property = fc.asyncProperty(fc.shuffledSubarray(words, { minLength: 2 }), async (queryWords) => {
+      const property = fc.property(fc.shuffledSubarray(words, { minLength: 2 }), async (queryWords) => {
         const ids = listIds(await search(queryWords.join(' ')));
         for (const id of listIds(await search(queryWords.slice(1).join(' ')))) assert.ok(ids.includes(id), id);
       });

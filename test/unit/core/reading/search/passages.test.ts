@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { GuideView } from '../../../../../core/documents/guides/guide';
 import { extractSummary } from '../../../../../core/reading/search/excerpts';
 import { isGuideHit } from '../../../../../core/reading/search/guide-hits';
@@ -175,7 +175,7 @@ describe("a guide's passage", () => {
     assert.deepEqual(findPassage('## <a id="x"></a> Gallery {#art}\n\nOpen.', 'gallery').headings, ['Gallery']);
   });
 
-  it('is a few short lines without control characters, whatever the page', () => {
+  it('is a few short lines without control characters, whatever the page', async () => {
     const pieces = [
       'gallery ',
       '\n',
@@ -202,7 +202,7 @@ describe("a guide's passage", () => {
       assert.ok(lines.length <= 12, String(lines.length));
       for (const { text } of lines) assert.match(text, /^\P{Cc}{1,1000}$/u);
     });
-    fc.assert(property, { seed: 3, numRuns: 150 });
+    await fc.assert(property, { seed: 3, numRuns: 150 });
   });
 });
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { stemmer } from 'stemmer';
 import { createTermFinder } from '../../../../../core/reading/search/query';
 import {
@@ -231,8 +231,8 @@ describe('candidate word filter', () => {
     )
     .chain((words) => fc.constantFrom(' ', '\n', '—', '/').map((separator) => `T ${words.join(separator)}`.trimEnd()));
 
-  it('misses no word', () => {
-    fc.assert(
+  it('misses no word', async () => {
+    await fc.assert(
       fc.property(
         fc.array(text, { minLength: 1, maxLength: 8 }),
         fc.subarray(WORDS, { minLength: 1, maxLength: 4 }),

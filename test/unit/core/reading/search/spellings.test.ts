@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { EntryCache } from '../../../../../core/machine/cache-db/entry-cache';
 import { selectSearchCandidates } from '../../../../../core/machine/cache-db/queries';
 import { ENTRY_TYPES, type StoredEntry } from '../../../../../core/model/entry/entry';
@@ -107,7 +107,7 @@ describe('technical names and word forms', () => {
     assert.deepEqual(highlighted('C, C# and 2.4.1 in user_name.ts', 'c# 2.4.1 name'), ['C#', '2.4.1', 'name']);
   });
 
-  it('skips no token when it scans for candidates, and loses no text when it highlights', () => {
+  it('skips no token when it scans for candidates, and loses no text when it highlights', async () => {
     const pieces = fc.constantFrom(...'C c # + ++ . NET net - _ 2 41 v user Name ies цены é 京'.split(' '), ' ', '\n');
     const texts = fc.array(pieces, { maxLength: 12 }).map((parts) => parts.join(''));
     const property = fc.property(texts, (text) => {
@@ -117,7 +117,7 @@ describe('technical names and word forms', () => {
         assert.equal(highlightTerms(text, new Set([term])).join(''), text);
       }
     });
-    fc.assert(property, { numRuns: 300, seed: 1 });
+    await fc.assert(property, { numRuns: 300, seed: 1 });
   });
 
   it('handles very long names and words', () => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type CheckedText, checkText, createIncrementalCheck } from '../../../../../core/rules/check';
 import { findWrongExamples } from '../../../../../core/rules/rule-examples';
 import { assertFast, makeRule, makeRuleSet } from '../../../../support/rules';
@@ -114,7 +114,7 @@ describe('pattern options', () => {
     );
   });
 
-  it('gives the same results in the editor as from scratch', () => {
+  it('gives the same results in the editor as from scratch', async () => {
     const set = makeRuleSet([
       makeRule('a', "forbid: { pattern: bad, unless: ok, skip: [comments, strings, tests, generated], fix: 'x' }"),
       makeRule('b', 'forbid: { pattern: bad, when: ok }\nrequire: { pattern: ok, when: bad, skip: comments }'),
@@ -130,7 +130,7 @@ describe('pattern options', () => {
           assert.deepEqual(recheck(text, previous), checkText(set, { path: 'a.rs', text, previous }));
       },
     );
-    fc.assert(property, { seed: 1, numRuns: 200 });
+    await fc.assert(property, { seed: 1, numRuns: 200 });
   });
 
   it('takes linear time', () => {

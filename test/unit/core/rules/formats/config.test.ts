@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseRulesConfig } from '../../../../../core/rules/formats/config';
 import { assertFast } from '../../../../support/rules';
 
@@ -94,13 +94,13 @@ describe('rules.yml', () => {
     });
   });
 
-  it('never throws', () => {
+  it('never throws', async () => {
     const edit = fc.tuple(
       fc.nat(CONFIG.length),
       fc.nat(4),
       fc.constantFrom(...'\n\t -:[]{}*&!|?#\'"'.split(''), '\n---\n'),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(edit, { maxLength: 4 }), (edits) => {
         const text = edits.reduce(
           (rest, [at, length, insert]) => rest.slice(0, at) + insert + rest.slice(at + length),

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { formatRuleFile, toRuleDefinition } from '../../../../../core/rules/formats/format-rule';
 import { parseRuleFile } from '../../../../../core/rules/formats/rule-file';
 import { assertFast, makeRule } from '../../../../support/rules';
@@ -196,7 +196,7 @@ describe('settings that ctx could misread', () => {
     assert.equal(listProblems(withSettings('files: a\nwhen: editing'), '.cursor/rules/a.mdc'), '');
   });
 
-  it('returns a rule that it can write and read back, or an error with a line, for any front matter', () => {
+  it('returns a rule that it can write and read back, or an error with a line, for any front matter', async () => {
     const names = [
       'forbid',
       'require',
@@ -254,7 +254,7 @@ describe('settings that ctx could misread', () => {
     });
     const quotedLines = ['globs: |', "  '*.a'", "  '*.b'"];
     assert.deepEqual(parse(withSettings(quotedLines.join('\n'))).rule?.globs, ['*.a', '*.b']);
-    fc.assert(property, { seed: 1, numRuns: scaled(1000, 50_000) });
+    await fc.assert(property, { seed: 1, numRuns: scaled(1000, 50_000) });
   });
 
   it('takes linear time', () => {

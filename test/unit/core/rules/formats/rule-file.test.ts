@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { formatRuleFile, toRuleDefinition } from '../../../../../core/rules/formats/format-rule';
 import { isRuleName, toRuleName } from '../../../../../core/rules/formats/model';
 import { getRuleNameFromPath, parseRuleFile } from '../../../../../core/rules/formats/rule-file';
@@ -186,10 +186,10 @@ describe('rule files', () => {
     assert.deepEqual(skipped.map(({ file }) => file).sort(), ['README.md', 'empty.md', 'go-style.md', 'logo.png']);
   });
 
-  it('derives names that are safe in paths and Markdown', () => {
+  it('derives names that are safe in paths and Markdown', async () => {
     const paths = ['API/Errors.mdc', 'api/RULE.md', 'Übung_1.md', '../a --> `b`.md'];
     assert.deepEqual(paths.map(getRuleNameFromPath), ['api-errors', 'api', 'übung_1', 'a-b']);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 20 }), (text) => {
         const name = toRuleName(text);
         assert.ok(name === '' || isRuleName(name));
@@ -227,13 +227,13 @@ describe('rule files', () => {
     );
   });
 
-  it('reads back what it writes', () => {
+  it('reads back what it writes', async () => {
     const text = fc.string({ unit: fc.constantFrom(...'a \'"#:,[{-\\\n\t\u2028é'.split('')), maxLength: 12 });
     const patterns = fc.array(
       text.map((value) => `x${value.replaceAll(/[[{\\]/g, '\\$&').replaceAll('\n', '')}`),
       { maxLength: 3 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(patterns, patterns, fc.array(text), (forbid, require, pass) => {
         const rule = {
           ...toRuleDefinition(makeRule('a', 'globs: "*.{a,b}, it\'s/**"')),
@@ -251,10 +251,10 @@ describe('rule files', () => {
     );
   });
 
-  it('returns a rule or a problem with its location for any front matter', () => {
+  it('returns a rule or a problem with its location for any front matter', async () => {
     const keys = ['\nglobs:', '\nforbid:', '\nrequire: ', '\nexamples:', '\n  - ', '\n---', '\r', '\t', '__proto__'];
     const unit = fc.constantFrom(...keys, ...'a *&!|>\'"#:,[]{}()\\?%@'.split(''));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit, maxLength: 25 }), (settings) => {
         const text = withSettings(settings);
         const { rule, problems } = parse(text);

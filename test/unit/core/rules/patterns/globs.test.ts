@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import picomatch from 'picomatch';
 import { HubError } from '../../../../../core/base/errors';
 import { compileGlobs, prefixGlob } from '../../../../../core/rules/patterns/globs';
@@ -61,14 +61,14 @@ describe('rule globs', () => {
     assert.deepEqual(paths.filter(matches), ['apps/{a,b}/x/y.ts']);
   });
 
-  it('agrees with picomatch on anchored globs', () => {
+  it('agrees with picomatch on anchored globs', async () => {
     const join = (segments: string[]): string => segments.join('/');
     const folders = fc.array(fc.constantFrom('a', 'b', '*', '**', '?', 'a*', '{a,.b}', '[ab]'), {
       minLength: 1,
       maxLength: 3,
     });
     const paths = fc.array(fc.constantFrom('a', 'b', 'ab', '.b', 'a.x'), { minLength: 1, maxLength: 4 }).map(join);
-    fc.assert(
+    await fc.assert(
       fc.property(
         folders,
         fc.constantFrom('*', '*.x', 'a*', '?'),
@@ -85,9 +85,9 @@ describe('rule globs', () => {
     );
   });
 
-  it('compiles or rejects any text', () => {
+  it('compiles or rejects any text', async () => {
     const unit = fc.constantFrom(...'*?[]{}()!,/\\.^$|+@-:"aé '.split(''), '**', '[:alpha:]');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit, maxLength: 12 }), (glob) => {
         try {
           compileGlobs([glob])('a/b');

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { HubError } from '../../../../../core/base/errors';
 import type { FileCheck } from '../../../../../core/rules/checks/check-kind';
 import { createPatternSearch } from '../../../../../core/rules/checks/pattern-search';
@@ -32,7 +32,7 @@ describe('required literals', () => {
     }
   });
 
-  it('never changes which lines a search finds', () => {
+  it('never changes which lines a search finds', async () => {
     const syntax = String.raw`( (?: (?i) (?i: (?-i) (?P<n> ) ) | * + ? {2} {0,1} {0} { . ^ $ \b \. \s \x61 \141 \Qa(\E [ab] [|)] é 😀`;
     const words = ['abc', 'abc', 'ab', 'c', 'ask', 'ASK', '.'];
     const join = (parts: readonly string[], maxLength: number) =>
@@ -57,7 +57,7 @@ describe('required literals', () => {
         matchesWithLiterals += expected.length;
       }
     });
-    fc.assert(property, { numRuns: scaled(1500, 100_000) });
+    await fc.assert(property, { numRuns: scaled(1500, 100_000) });
     assert.ok(matchesWithLiterals > 100);
   });
 });

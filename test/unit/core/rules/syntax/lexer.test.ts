@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { LANGUAGES } from '../../../../../core/rules/syntax/languages';
 import { findCommentsAndStrings, getLanguageName } from '../../../../../core/rules/syntax/lexer';
 
@@ -149,9 +149,9 @@ describe('the lexer', () => {
     assertKinds('a.sh', 'cat <<EOF\nCODE');
   });
 
-  it('returns ordered spans within the text for any input', () => {
+  it('returns ordered spans within the text for any input', async () => {
     const texts = fc.array(fc.constantFrom(...DELIMITERS), { maxLength: 60, size: 'max' });
-    fc.assert(
+    await fc.assert(
       fc.property(texts, (pieces) => {
         const text = pieces.join('');
         for (const { files } of LANGUAGES) {

@@ -1,7 +1,7 @@
 /** Cluster membership changes: thesis chapter 4. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   allMembers,
   applyConfigurationChange,
@@ -28,9 +28,9 @@ describe('raft membership (chapter 4)', () => {
       assert.equal(quorumIndex(voters(), acknowledged([])), Infinity);
     });
 
-    it('an index is on a majority exactly when the servers that have it would win a vote', () => {
+    it('an index is on a majority exactly when the servers that have it would win a vote', async () => {
       const sample = fc.array(fc.integer({ min: 0, max: 9 }), { minLength: 1, maxLength: 7 });
-      fc.assert(
+      await fc.assert(
         fc.property(sample, (indexes) => {
           const ids = indexes.map((_, at) => at + 1);
           const index = quorumIndex(voters(...ids), (id) => indexes[id - 1] ?? 0);
@@ -56,8 +56,8 @@ describe('raft membership (chapter 4)', () => {
       return true;
     };
 
-    it('majorities of one configuration and the next always overlap (§4.1)', () => {
-      fc.assert(
+    it('majorities of one configuration and the next always overlap (§4.1)', async () => {
+      await fc.assert(
         fc.property(fc.array(step, { minLength: 1, maxLength: 8 }), (steps) => {
           let configuration: Configuration = voters(1, 2, 3);
           for (const nextStep of steps) {
