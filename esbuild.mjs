@@ -6,11 +6,9 @@ import fs from 'node:fs';
 import path from 'node:path';
 import * as esbuild from 'esbuild';
 import { lastModified, listTests, PRODUCT_SOURCES } from './scripts/build/sources.mjs';
+import { OLDEST_RUNTIME } from './scripts/prepare.mjs';
 
 const { version, repository } = JSON.parse(fs.readFileSync('package.json', 'utf8'));
-
-/** The fallback for Node builds that lack a usable SQLite. This script loads the `.wasm` file in its own folder. */
-const SQLITE = 'node_modules/node-sqlite3-wasm/dist/node-sqlite3-wasm.js';
 
 /** The runtime for semantic search. Its package has larger builds for browsers too, which aren't shipped. */
 const ONNX_RUNTIME = 'node_modules/onnxruntime-web/dist/ort-wasm-simd-threaded.wasm';
@@ -22,7 +20,6 @@ const products = {
   extension: 'extension/extension.ts',
   'language-server': 'extension/server-main.ts',
   uninstall: 'extension/uninstall.ts',
-  sqlite: SQLITE,
   names: 'node_modules/any-ascii/any-ascii.js',
   'english-words': 'core/reading/search/english-words.ts',
 };
@@ -33,8 +30,7 @@ const commandLine = { ctx: 'cli/main.ts', commands: 'cli/run.ts', mcp: 'cli/mcp/
 const shared = {
   bundle: true,
   platform: 'node',
-  // VS Code and CI runners run the bundles on their own Node.js, which can be much older than the latest.
-  target: 'node20',
+  target: `node${OLDEST_RUNTIME}`,
   format: 'cjs',
   sourcemap: true,
   logLevel: 'warning',
@@ -62,7 +58,8 @@ function thirdPartyNotices(inputs) {
   return `This product contains the following third-party software.\n\n${notices.join(`\n\n${'-'.repeat(80)}\n\n`)}\n`;
 }
 
-const BROWSERS = ['chrome120', 'firefox121', 'safari17'];
+/** The first versions with all of ES2025, which `core` may use. esbuild rewrites only syntax, and adds no methods. */
+const BROWSERS = ['chrome136', 'firefox138', 'safari18.4'];
 
 /**
  * Builds diagrams.js, which contains Mermaid. Started as a worker, it lays out diagrams. Loaded by a VS Code webview, it
@@ -189,11 +186,10 @@ export async function bundleProducts(outdir, plugins = [], define = {}) {
     define: { ...shared.define, ...define },
     metafile: true,
     // Bundles load one another at run time, so that a command loads only what it uses.
-    external: ['vscode', './sqlite.js', './names.js', './english-words'],
+    external: ['vscode', './names.js', './english-words'],
     // The default build of jsonc-parser can't be bundled.
     alias: {
       'jsonc-parser': 'jsonc-parser/lib/esm/main.js',
-      'node-sqlite3-wasm': './sqlite.js',
       'any-ascii': './names.js',
     },
   };
@@ -224,8 +220,6 @@ export async function bundleProducts(outdir, plugins = [], define = {}) {
     }),
   ]);
   escapeNonAscii(path.join(outdir, 'commands.js'));
-  const wasm = SQLITE.replace(/js$/, 'wasm');
-  fs.copyFileSync(wasm, path.join(outdir, path.basename(wasm)));
   fs.copyFileSync(ONNX_RUNTIME, path.join(outdir, 'onnxruntime.wasm'));
   return [diagrams, page, pageScript, ...builds.map(({ metafile }) => metafile)].flatMap(({ inputs }) =>
     Object.keys(inputs),
@@ -259,9 +253,7 @@ export function bundleTests(files, outdir, plugins = []) {
     packages: 'external',
     // Omit the sources, or every source map would contain most of our code.
     sourcesContent: false,
-    // This package is ESM-only, which Node 20 can't load from CommonJS.
-    alias: { 'any-ascii': path.resolve('dist/names.js') },
-    external: ['vscode', path.resolve('dist/names.js')],
+    external: ['vscode'],
     plugins,
   });
 }

@@ -14,7 +14,7 @@ updates:
       # These match the oldest supported VS Code and Node.js.
       - dependency-name: '@types/vscode'
       - dependency-name: '@types/node'
-        update-types: ['version-update:semver-major']
+        update-types: ['version-update:semver-major', 'version-update:semver-minor']
   - package-ecosystem: github-actions
     directory: /
     schedule:

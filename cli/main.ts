@@ -1,7 +1,9 @@
 #!/usr/bin/env node
 /** The entry point of `ctx`. Keep this file small, because Node.js compiles it on every start. See ADR-5. */
 
+import { HubError } from '../core/base/errors';
 import type { Program } from '../core/base/program-io';
+import { requireUsableNode } from '../core/machine/files/node-features';
 import { loadCommands } from './code-cache';
 import { loadHubBundle, runMcpServer } from './common/bundles';
 import type * as Commands from './run';
@@ -24,9 +26,20 @@ function start(argv: readonly string[]): Promise<number> {
   return loadCommandModule(argv).run(argv);
 }
 
-if (require.main === module) {
-  const argv = process.argv.slice(2);
+function main(argv: readonly string[]): void {
+  // This comes first, because an old Node.js can't even parse the other bundles.
+  try {
+    requireUsableNode();
+  } catch (error) {
+    if (!(error instanceof HubError)) throw error;
+    process.stderr.write(`${error.message}\n`);
+    process.exitCode = error.codeInfo.exit;
+    return;
+  }
+
   // Scripts often ask for the version, so it is printed before anything else is loaded.
   if (argv.length === 1 && (argv[0] === '--version' || argv[0] === '-V')) process.stdout.write(`${CTX_VERSION}\n`);
   else void start(argv).then((exitCode) => (process.exitCode = exitCode));
 }
+
+if (require.main === module) main(process.argv.slice(2));

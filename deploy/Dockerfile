@@ -8,7 +8,7 @@ COPY . .
 RUN node esbuild.mjs
 
 FROM node:26-alpine
-COPY --from=build /src/dist/ctx.js /src/dist/commands.js /src/dist/hub.js /src/dist/page-index.js /src/dist/model.js /src/dist/mirror.js /src/dist/diagrams.js /src/dist/names.js /src/dist/english-words.js /src/dist/sqlite.js /src/dist/*.wasm /src/dist/ThirdPartyNotices.txt /app/
+COPY --from=build /src/dist/ctx.js /src/dist/commands.js /src/dist/hub.js /src/dist/page-index.js /src/dist/model.js /src/dist/mirror.js /src/dist/diagrams.js /src/dist/names.js /src/dist/english-words.js /src/dist/*.wasm /src/dist/ThirdPartyNotices.txt /app/
 # For mirrors. Mount a deploy key and known_hosts at /home/node/.ssh. tini reaps the helpers of a Git that has failed.
 RUN apk add --no-cache git openssh-client tini
 RUN install -d -o node -g node -m 0700 /data /secrets /backups

@@ -2,7 +2,7 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { build, checkNode, ensureInstalled, root } from './prepare.mjs';
+import { build, checkNode, ensureInstalled, OLDEST_RUNTIME, root } from './prepare.mjs';
 
 const { _PACOTE_NO_PREPARE_: fetching, npm_command: command, npm_config_global_prefix: prefix = '' } = process.env;
 
@@ -20,7 +20,7 @@ function restoreFolder() {
   }
 }
 
-checkNode();
+checkNode(OLDEST_RUNTIME);
 if (fetching !== undefined) restoreFolder();
 else {
   const isInstalling = ['install', 'ci'].includes(command);

@@ -11,13 +11,20 @@ export const root = path.resolve(import.meta.dirname ?? path.dirname(new URL(imp
 /** In the GitHub workflows, a program that can't be installed or a suite that can't run is a failure. */
 export const isStrict = process.env.CTX_TEST_STRICT === '1';
 
-const MIN_NODE_VERSION = [20, 18];
+export const REQUIRED_NODE = '26';
+/** Editors and GitHub's runners bring their own Node.js, so the bundles also build and run on this version. */
+export const OLDEST_RUNTIME = '24.15';
+/** Lets every script run on that version, so that the tests can try the bundles there. */
+const isTestingOldestNode = process.env.CTX_TEST_OLDEST_NODE === '1';
 
-export function checkNode() {
-  const [major, minor] = process.versions.node.split('.').map(Number);
-  if (major > MIN_NODE_VERSION[0] || (major === MIN_NODE_VERSION[0] && minor >= MIN_NODE_VERSION[1])) return;
+/** @param version such as `24.15.0` */
+export const isAtLeast = (version, oldest) => version.localeCompare(oldest, 'en', { numeric: true }) >= 0;
+
+/** Exits if this Node.js is too old. Old versions must be able to load this file to get here. */
+export function checkNode(oldest = isTestingOldestNode ? OLDEST_RUNTIME : REQUIRED_NODE) {
+  if (isAtLeast(process.versions.node, oldest)) return;
   console.error(
-    `ctx Hub requires Node ${MIN_NODE_VERSION.join('.')} or newer, but this is ${process.versions.node}. Download it from https://nodejs.org.`,
+    `ctx Hub requires Node.js ${REQUIRED_NODE}, but this is ${process.versions.node}. Install it from https://nodejs.org.`,
   );
   process.exit(78);
 }

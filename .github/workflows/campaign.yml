@@ -15,8 +15,8 @@ jobs:
     outputs:
       parts: ${{ steps.list.outputs.parts }}
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - id: list
@@ -36,18 +36,18 @@ jobs:
       image: node:26-bookworm
       options: --privileged --init --shm-size 8g
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       # Git refuses to use a repository that belongs to another user.
       - run: chown --recursive root .
       - if: matrix.part == 'real-forge' || matrix.part == 'current-git'
-        uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3.2.1
         with:
           init-shell: none
           generate-run-shell: false
       - run: npm run campaign -- --only "$PART"
         env:
           PART: ${{ matrix.part }}
-      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+      - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         if: always()
         with:
           name: ${{ matrix.part }}

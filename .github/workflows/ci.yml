@@ -22,10 +22,10 @@ jobs:
       image: node:26-bookworm
       options: --privileged --init --shm-size 8g
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       # Git refuses to use a repository that belongs to another user.
       - run: chown --recursive root .
-      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+      - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3.2.1
         with:
           init-shell: none
           generate-run-shell: false
@@ -37,12 +37,15 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest, windows-latest]
-        node: [20, 24, 26]
+        # Editors and GitHub's runners run the bundles on Node.js 24.
+        node: ['24.15', 26]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 45
+    env:
+      CTX_TEST_OLDEST_NODE: '1'
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: ${{ matrix.node }}
       - run: npm test
@@ -53,12 +56,12 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest, windows-latest]
-        vscode: ['1.103.0', stable]
+        vscode: ['1.128.0', stable]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - run: xvfb-run -a npm run test:extension
@@ -73,15 +76,15 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           path: ctx-hub
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           repository: etcd-io/raft
           ref: cdfbeed3149e6dd1c7881853d8ed5993ffcd6be2
           path: raft
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - run: npm run test:conformance
@@ -93,8 +96,8 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 5
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - run: npm audit --audit-level=high

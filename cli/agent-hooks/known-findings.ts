@@ -6,7 +6,6 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { groupBy } from '../../core/base/group-by';
 import type { ProjectCheck } from '../../core/client/rules/check-project';
 import { readWorkingTreeFile } from '../../core/client/rules/working-tree';
 import { sha256Hex } from '../../core/machine/files/sha256';
@@ -65,12 +64,6 @@ export const listFindings = (root: string, { violations, ignores }: ProjectCheck
 export const toKnownFindings = (findings: readonly Finding[]): KnownFinding[] =>
   findings.map(({ file, key, amount }) => ({ file, key, amount }));
 
-/** Groups findings by key, in arrays from which the caller removes each finding that it has matched. */
-const toPools = (
-  knownFindings: readonly KnownFinding[],
-  getKey: (finding: KnownFinding) => string,
-): Map<string, KnownFinding[]> => new Map([...groupBy(knownFindings, getKey)].map(([key, group]) => [key, [...group]]));
-
 /**
  * Returns the findings that aren't known, or whose amount has grown. A finding is matched with a known one that has the
  * same key, first in the same file and then in other files, in case the code was moved. Each known finding is matched
@@ -85,7 +78,7 @@ export function selectNewFindings(
   const hasGrown = (finding: Finding, knownFinding: KnownFinding): boolean =>
     (finding.amount ?? 0) > (knownFinding.amount ?? 0);
 
-  const poolsByLocation = toPools(knownFindings, toLocationKey);
+  const poolsByLocation = Map.groupBy(knownFindings, toLocationKey);
   const matches = findings.map((finding) => ({
     finding,
     knownFinding: poolsByLocation.get(toLocationKey(finding))?.pop(),
@@ -93,8 +86,8 @@ export function selectNewFindings(
 
   // What is no longer in its file may have moved to another one. A whole file has moved only if its path is gone.
   const unmatchedFindings = [...poolsByLocation.values()].flat();
-  const movedLinePools = toPools(unmatchedFindings, ({ key }) => key);
-  const movedFilePools = toPools(
+  const movedLinePools = Map.groupBy(unmatchedFindings, ({ key }) => key);
+  const movedFilePools = Map.groupBy(
     unmatchedFindings.filter(({ file }) => !fs.existsSync(path.join(root, file))),
     ({ key }) => key,
   );

@@ -4,7 +4,6 @@
  */
 
 import path from 'node:path';
-import { groupBy } from '../../core/base/group-by';
 import { LOOKS_BINARY_MESSAGE } from '../../core/client/rules/changed-texts';
 import { checkRepository, type RepositoryCheck } from '../../core/client/rules/check-repository';
 import type { WeakenedRule } from '../../core/client/rules/check-rule-changes';
@@ -47,7 +46,7 @@ export async function readBaseline(root: string, home: string): Promise<Checkout
  * reported once, at the first of those files that the agent changed.
  */
 function toViolations(findings: readonly FileFinding[]): FileViolation[] {
-  const findingsByViolation = groupBy(findings, ({ violation }) => violation);
+  const findingsByViolation = Map.groupBy(findings, ({ violation }) => violation);
   return [...findingsByViolation].map(([violation, [firstFinding]]) => ({
     ...violation,
     file: firstFinding?.file ?? violation.file,

@@ -1,6 +1,5 @@
 /** Formats the feed for a terminal, and as a Markdown digest. */
 
-import { groupBy } from '../../core/base/group-by';
 import { DAY_MS, pluralize } from '../../core/base/units';
 import type { Backlog, FlagAnswer, MentionedEntry, RepliedEntry } from '../../core/client/catalog/catalog';
 import { describeFlagAnswer, type UserFeed } from '../../core/client/catalog/user-feed';
@@ -216,7 +215,7 @@ export function formatFeedRows(
 ): string {
   const rows = formatItems(items, names, page, style);
   let output = '';
-  for (const [day, dayRows] of groupBy(rows, ({ item }) => formatDay(item, now)))
+  for (const [day, dayRows] of Map.groupBy(rows, ({ item }) => formatDay(item, now)))
     output += formatRow([[day, 'bold']], style) + dayRows.map(({ text }) => text).join('');
   return output;
 }
@@ -278,7 +277,7 @@ export function formatFeedDigest(
       text: `- ${describeImport(backlog)} · \`${formatListCommand(backlog)}\`\n`,
     })),
   ];
-  const sections = [...groupBy(lines, ({ origin }) => origin)].map(
+  const sections = [...Map.groupBy(lines, ({ origin }) => origin)].map(
     ([origin, projectLines]) => `\n${quoteForChat(origin)}\n\n${projectLines.map(({ text }) => text).join('')}`,
   );
 

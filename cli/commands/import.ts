@@ -4,7 +4,6 @@ import path from 'node:path';
 import type { Command } from 'commander';
 import type { AskGit } from '../../core/base/ask-git';
 import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
-import { groupBy } from '../../core/base/group-by';
 import { getFolderPrefix } from '../../core/base/parent-folder';
 import type { ProgramIo } from '../../core/base/program-io';
 import { listSharedTexts, type ShareOutcome } from '../../core/client/operations/change';
@@ -126,8 +125,8 @@ const joinNonzeroCounts = (parts: readonly (readonly [count: number, text: strin
 
 /** Builds the preview's rows. Several files from the same directory are combined into one row. */
 function buildPreviewRows(entries: readonly ImportedEntry[]): string[][] {
-  const filesByFolder = groupBy(new Set(entries.map(({ source }) => source)), getFolderPrefix);
-  const groups = groupBy(entries, ({ source }) => {
+  const filesByFolder = Map.groupBy(new Set(entries.map(({ source }) => source)), getFolderPrefix);
+  const groups = Map.groupBy(entries, ({ source }) => {
     const folder = getFolderPrefix(source);
     const fileCount = filesByFolder.get(folder)?.length ?? 0;
     return folder !== '' && fileCount > 1 ? folder : source;
@@ -219,7 +218,7 @@ function printWarnings({ quietItems, ...result }: ImportResult, showsOnlyNew: bo
   for (const { source, text } of notices.filter(({ needsReview }) => needsReview))
     printWarning(`note: ${sanitizeLine(source)}`, text);
 
-  const noticesByText = groupBy(
+  const noticesByText = Map.groupBy(
     notices.filter(({ needsReview }) => !needsReview),
     ({ text }) => text,
   );

@@ -4,7 +4,6 @@ import path from 'node:path';
 import type { Command } from 'commander';
 import { HubError } from '../../core/base/errors';
 import { getAt } from '../../core/base/get-at';
-import { groupBy } from '../../core/base/group-by';
 import { pluralize } from '../../core/base/units';
 import type { Catalog } from '../../core/client/catalog/catalog';
 import { type CodeFile, findFileEntries } from '../../core/client/catalog/code-links';
@@ -46,7 +45,7 @@ function formatUnknownCitations({ file, lines }: CodeFile, links: readonly FileL
  */
 async function listNames(catalog: Catalog, entries: readonly EntryView[]): Promise<string[]> {
   const shortIds = await catalog.listShortIds(entries);
-  const byLabel = groupBy(entries, ({ label }) => label);
+  const byLabel = Map.groupBy(entries, ({ label }) => label);
   return entries.map(({ label, path: file }, index) =>
     label !== undefined && file !== undefined && byLabel.get(label)?.length !== 1
       ? sanitizeLine(file)

@@ -2,7 +2,6 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { groupBy } from '../../core/base/group-by';
 import { getDefaultProjectName, type ProjectPaths } from '../../core/client/project/project-directory';
 import { requireConnection } from '../../core/client/state/connection-file';
 import { openProjectSession } from '../../core/client/transport/address-failover';
@@ -35,7 +34,7 @@ export async function selectCloneMirrors(root: string, mirrors: readonly MirrorI
   if (await hasShallowHistory(root)) return mirrors.filter(({ project }) => project === getDefaultProjectName(root));
 
   const matches: MirrorInfo[] = [];
-  for (const [folder, candidates] of groupBy(mirrors, (mirror) => mirror.folder ?? '')) {
+  for (const [folder, candidates] of Map.groupBy(mirrors, (mirror) => mirror.folder ?? '')) {
     if (!fs.existsSync(path.join(root, folder))) continue;
     const ids = await listRepositoryIds(root, folder === '' ? '' : `${folder}/`);
     const related = candidates.filter(({ repository = '' }) => ids.includes(repository));

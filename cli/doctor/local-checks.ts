@@ -35,16 +35,9 @@ import { failedResult, type CheckResult, okResult, skippedResult, warningResult 
 /** The threshold for the low disk space warning. Below it, a hub or outbox could soon run out of space. */
 const LOW_SPACE_BYTES = 100 * 1024 * 1024;
 const MIN_SPACE_BYTES = 1024 * 1024;
-const MIN_NODE_VERSION = [20, 18] as const;
 
-export function checkVersion(version: string): CheckResult {
-  const { node } = process.versions;
-  const [major = 0, minor = 0] = node.split('.').map(Number);
-  const message = `ctx ${sanitizeLine(version)} on Node ${node}`;
-  if (major > MIN_NODE_VERSION[0] || (major === MIN_NODE_VERSION[0] && minor >= MIN_NODE_VERSION[1]))
-    return okResult(message);
-  return failedResult(`${message} is too old`, `Install Node ${MIN_NODE_VERSION.join('.')} or newer.`, 'config');
-}
+export const checkVersion = (version: string): CheckResult =>
+  okResult(`ctx ${sanitizeLine(version)} on Node ${process.versions.node}`);
 
 export async function checkUserFolder({ env }: ProgramIo): Promise<CheckResult> {
   const relativeHomeWarning = describeRelativeHome(env);

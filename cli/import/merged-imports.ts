@@ -4,7 +4,6 @@
  */
 
 import { onHubError } from '../../core/base/errors';
-import { groupBy } from '../../core/base/group-by';
 import type { ImportEvidence } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
 import type { ImportedEntry, ImportResult } from '../../core/client/operations/import-entries';
@@ -34,7 +33,7 @@ export async function refreshImports(
 
 /** Lists the new guidelines in files whose other guidelines are all shared, and which are thus meant for everyone. */
 function findGuidelinesToShare(entries: readonly ImportedEntry[], versions: VersionIds): ReadonlySet<string> {
-  const entriesPerFile = [...groupBy(entries, ({ source }) => source).values()];
+  const entriesPerFile = [...Map.groupBy(entries, ({ source }) => source).values()];
   const fullySharedGroups = entriesPerFile.filter((fileEntries) => {
     const existingEntries = fileEntries.filter(({ addedEntry }) => !addedEntry.added);
     return existingEntries.length > 0 && existingEntries.every(({ addedEntry }) => versions.has(addedEntry.id));

@@ -5,7 +5,6 @@ import fsp from 'node:fs/promises';
 import path from 'node:path';
 import type { AskGit } from '../../core/base/ask-git';
 import { HubError } from '../../core/base/errors';
-import { groupBy } from '../../core/base/group-by';
 import { readContextFile } from '../../core/client/project/context-file';
 import { listMainFiles } from '../../core/client/project/entry-files';
 import type { ImportHistory } from '../../core/client/project/import-history';
@@ -233,7 +232,7 @@ export async function findImportedFiles(
   history: ImportHistory,
 ): Promise<readonly SourceFile[]> {
   const importedSources = [...new Set([...history.values()].map(({ source }) => source))];
-  const sourcesByFolder = groupBy(importedSources, (source) => path.posix.dirname(source));
+  const sourcesByFolder = Map.groupBy(importedSources, (source) => path.posix.dirname(source));
   const newAdrs = [...sourcesByFolder].flatMap(([folder, sources]) => listNewAdrs(root, folder, sources));
   const realRoot = await fsp.realpath(root);
   const foundFiles: SourceFile[] = [];

@@ -3,7 +3,6 @@
  * It finds them with a dry run of the import.
  */
 
-import { groupBy } from '../../core/base/group-by';
 import type { Checkout } from '../../core/client/operations/checkout';
 import type { ImportResult } from '../../core/client/operations/import-entries';
 import { readImportHistory } from '../../core/client/project/import-history';
@@ -52,7 +51,7 @@ export function listStaleSources({ entries, removedEntries, conflicts }: ImportR
     ...conflicts.map((source) => ({ source, kind: 'conflicts' })),
   ];
   changes.sort((a, b) => compareStrings(a.source, b.source));
-  return [...groupBy(changes, ({ source }) => source)].map(([source, sourceChanges]) => {
+  return [...Map.groupBy(changes, ({ source }) => source)].map(([source, sourceChanges]) => {
     const countChanges = (kind: keyof StaleSource): number =>
       sourceChanges.filter((change) => change.kind === kind).length;
     return {

@@ -41,12 +41,9 @@ export function getPeerKeyPin(socket: Duplex): Trust {
   return key === undefined ? '' : computeKeyPin(key);
 }
 
-/** Adds the system's trusted certificate authorities, as browsers do, if this version of Node supports it. */
-function getCaOptions(): { readonly ca?: string[] } {
-  const { getCACertificates: getCertificates } = tls as {
-    getCACertificates?: (type: 'default' | 'system') => string[];
-  };
-  return getCertificates === undefined ? {} : { ca: [...getCertificates('default'), ...getCertificates('system')] };
+/** Adds the system's trusted certificate authorities, as browsers do. */
+function getCaOptions(): { readonly ca: string[] } {
+  return { ca: [...tls.getCACertificates('default'), ...tls.getCACertificates('system')] };
 }
 
 /** Advice to show when a server can't be verified by its pinned key or host name. */

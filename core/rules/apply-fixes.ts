@@ -1,6 +1,5 @@
 /** Applies the fixes of violations to a text, and leaves every other character as it is. */
 
-import { groupBy } from '../base/group-by';
 import type { RuleViolation } from './check';
 import type { LineEdit } from './checks/check-kind';
 import type { TextSpan } from './syntax/lexer';
@@ -38,7 +37,7 @@ export function applyFixes<T extends FixableViolation>(
   originalText: string,
   violations: readonly T[],
 ): TextFix<T> | undefined {
-  const violationsByLine = groupBy(violations, ({ line }) => line);
+  const violationsByLine = Map.groupBy(violations, ({ line }) => line);
   const edits: TextFix['edits'][number][] = [];
   const fixedViolations: T[] = [];
   let line = 0;

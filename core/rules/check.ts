@@ -6,7 +6,6 @@
  */
 
 import { normalizeNewlines } from '../base/decode';
-import { groupBy } from '../base/group-by';
 import { lazy } from '../base/lazy';
 import { createTextNumbering } from '../base/number-texts';
 import { toSingleLine } from '../model/entry/untrusted-text';
@@ -147,7 +146,7 @@ function findRuleViolations(rule: Rule, file: ScannedFile, onSkipped: (reason: S
 function applyIgnores(violations: readonly Finding[], lines: readonly string[]): Finding[] {
   const comments = findIgnoreComments(lines);
   const effectiveComments = comments.filter(({ reason }) => reason !== '');
-  const commentsByLine = groupBy(effectiveComments, ({ line }) => line);
+  const commentsByLine = Map.groupBy(effectiveComments, ({ line }) => line);
   const usedComments = new Set<IgnoreComment>();
 
   const toKey = (line: number, rule: Rule): string => `${line} ${rule.id}`;

@@ -1,6 +1,5 @@
 /** Evaluates the rules about changes and commits. It reads nothing, so it can also be replayed over past commits. */
 
-import { groupBy } from '../base/group-by';
 import { createFileViolation, type RuleIgnore, type RuleViolation } from './check';
 import {
   type ChangeCheck,
@@ -149,7 +148,7 @@ export function extendEmptyCommits(commits: readonly BranchCommit[]): BranchComm
 function createIgnoreLookup(ignores: readonly MessageIgnore[]): IgnoreLookup {
   const toKey = (commit: BranchCommit, reference: string): string => `${commit.id} ${reference}`;
   const effectiveIgnores = ignores.filter(({ reason }) => reason !== '');
-  const ignoresByKey = groupBy(effectiveIgnores, ({ commit, reference }) => toKey(commit, reference));
+  const ignoresByKey = Map.groupBy(effectiveIgnores, ({ commit, reference }) => toKey(commit, reference));
   return (commit, { id, name }) => {
     const matchingGroups = [id, name]
       .map((reference) => ignoresByKey.get(toKey(commit, reference)))
@@ -218,7 +217,7 @@ function checkFiles(
     triggeringLines: evidence.triggeringLines,
   };
 
-  const commitsByFile = groupBy(
+  const commitsByFile = Map.groupBy(
     [...commitsWithIgnores].flatMap((commit) => commit.files.map((file) => ({ file, commit }))),
     ({ file }) => file,
   );

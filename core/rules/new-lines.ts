@@ -1,6 +1,5 @@
 /** Decides which findings are new by comparing two versions of a file. Takes linear time, unlike a full diff. */
 
-import { groupBy } from '../base/group-by';
 import { createTextNumbering } from '../base/number-texts';
 
 /** A version of a file, and its findings. */
@@ -40,9 +39,9 @@ export function findAddedFindings<T extends { readonly line: number }>(
   };
   const getCurrentId = createIdLookup(currentFile.lines);
   const getPreviousId = createIdLookup(previousFile.lines);
-  const previousByKey = groupBy(previousFile.findings, getKey);
+  const previousByKey = Map.groupBy(previousFile.findings, getKey);
 
-  return [...groupBy(currentFile.findings, getKey)].flatMap(([key, group]) => {
+  return [...Map.groupBy(currentFile.findings, getKey)].flatMap(([key, group]) => {
     let addedFindings: T[] = [...group];
     let unmatchedFindings: readonly T[] = previousByKey.get(key) ?? [];
     if (addedFindings.length <= unmatchedFindings.length) return [];
@@ -56,7 +55,7 @@ export function findAddedFindings<T extends { readonly line: number }>(
           offset === linesAbove ? 0 : getId(line - 1 - linesAbove + offset),
         ).join();
       const candidatesByContext = new Map(
-        [...groupBy(unmatchedFindings, (finding) => toContextKey(getPreviousId, finding))].map(
+        [...Map.groupBy(unmatchedFindings, (finding) => toContextKey(getPreviousId, finding))].map(
           ([context, findings]) => [context, [...findings]],
         ),
       );

@@ -3,7 +3,6 @@
  * find the remaining rules. Paths start with `./`, because agents may run that form of `ctx rules` without approval.
  */
 
-import { groupBy } from '../base/group-by';
 import { getFolderPrefix } from '../base/parent-folder';
 import { pluralize } from '../base/units';
 import { type AgentBlock, formatAgentBlock, RULE_INDEX_MARKER } from './base/agent-block';
@@ -100,7 +99,7 @@ export function buildRuleIndex(ruleSet: RuleSet, maxLines: number, instructions:
   const alwaysRules = activeRules.filter(({ scope }) => scope === 'always');
   const globRules = activeRules.filter(({ scope }) => scope === 'globs');
   // If there isn't room for every group, list the groups with the most rules.
-  const groups = [...groupBy(globRules, ({ globs }) => formatGlobs(globs))].sort(
+  const groups = [...Map.groupBy(globRules, ({ globs }) => formatGlobs(globs))].sort(
     ([a, rulesA], [b, rulesB]) => rulesB.length - rulesA.length || (a < b ? -1 : 1),
   );
 

@@ -1,7 +1,6 @@
 /** Completes `ADR-` in a comment with one of the project's records, which the user can find by its title. */
 
 import * as vscode from 'vscode';
-import { groupBy } from '../../core/base/group-by';
 import { MAX_CODE_BYTES } from '../../core/client/project/code-file';
 import { formatWarning } from '../../core/model/entry/entry-warnings';
 import { getStateLabel } from '../../core/model/entry/stage';
@@ -32,7 +31,7 @@ function isInComment(document: vscode.TextDocument, position: vscode.Position): 
 }
 
 function listItems(records: readonly ProjectRecord[], project: string, range: vscode.Range): vscode.CompletionItem[] {
-  const recordsByLabel = groupBy(records, ({ entry }) => entry.label);
+  const recordsByLabel = Map.groupBy(records, ({ entry }) => entry.label);
   return records.map(({ entry, path }, index) => {
     const { label = '', stage } = entry;
     const { title, warnings, summary } = describeCitedEntry(entry, project);

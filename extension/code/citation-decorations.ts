@@ -2,7 +2,6 @@
 
 import * as vscode from 'vscode';
 import { getAt } from '../../core/base/get-at';
-import { groupBy } from '../../core/base/group-by';
 import type { Citation } from '../../core/reading/code-links/citations';
 import { type FileLink, keepObsoleteCitations } from '../../core/reading/code-links/file-links';
 import { formatCitedTitle } from '../../core/reading/code-links/link-text';
@@ -82,7 +81,7 @@ export class CitationDecorations implements vscode.Disposable {
     if (cited.length > 0) this.decoratedEditors.add(editor);
     else this.decoratedEditors.delete(editor);
 
-    const linksByLine = [...groupBy(cited, ({ citation }) => citation.line - 1)];
+    const linksByLine = [...Map.groupBy(cited, ({ citation }) => citation.line - 1)];
     // Map each entry to the first line that cites it. The list is reversed, because a later pair overwrites an earlier
     // one.
     const firstLines = new Map(cited.toReversed().map(({ entry, citation }) => [entry, citation.line - 1]));

@@ -1,6 +1,5 @@
 /** Decides which entries a file's lenses name, and in which order. Does not import `vscode`. */
 
-import { groupBy } from '../../core/base/group-by';
 import { type FileLink, groupByEntry, isCode } from '../../core/reading/code-links/file-links';
 import type { EntryView } from '../../core/reading/view/entry-view';
 
@@ -15,7 +14,7 @@ export function groupLensEntries(file: string, links: readonly FileLink[]): Read
   const shownLinks = links.filter((link) =>
     isCitation(link) ? isCode(file) && link.isAmbiguous !== true : link.pending === undefined,
   );
-  const linksByLine = groupBy(shownLinks, (link) => (isCitation(link) ? 1 : (link.lines?.start ?? 1)));
+  const linksByLine = Map.groupBy(shownLinks, (link) => (isCitation(link) ? 1 : (link.lines?.start ?? 1)));
   return new Map(
     Array.from(linksByLine, ([line, lineLinks]) => {
       const mostCited = groupByEntry(lineLinks.filter(isCitation)).slice(0, 1);

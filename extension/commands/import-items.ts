@@ -1,7 +1,6 @@
 /** Turns the JSON output of `ctx import` into the items that the user picks from. */
 
 import type * as vscode from 'vscode';
-import { groupBy } from '../../core/base/group-by';
 import { getFolderPrefix } from '../../core/base/parent-folder';
 import { pluralize } from '../../core/base/units';
 import type { StaleSource } from '../../core/integrations/import/stale-source';
@@ -25,7 +24,7 @@ export const listChangedEntries = ({ entries }: ImportResult): ImportResult['ent
 
 /** For example, "2 decisions, 5 conventions". */
 export function formatCounts(entries: ImportResult['entries']): string {
-  const entriesByType = groupBy(entries, ({ type }) => type);
+  const entriesByType = Map.groupBy(entries, ({ type }) => type);
   return [...entriesByType].map(([type, typeEntries]) => pluralize(typeEntries.length, type)).join(', ');
 }
 
@@ -39,7 +38,7 @@ export function createFolderItems(
 ): readonly (vscode.QuickPickItem & { readonly files: readonly string[] })[] {
   const changedEntries = listChangedEntries(result);
   const suggested = new Set(suggestImports(changedEntries, isMirrored));
-  const entriesByFolder = groupBy(changedEntries, ({ source }) => getFolder(source));
+  const entriesByFolder = Map.groupBy(changedEntries, ({ source }) => getFolder(source));
 
   return [...entriesByFolder].map(([folder, folderEntries]) => {
     const files = [...new Set(folderEntries.map(({ source }) => source))];

@@ -1,7 +1,6 @@
 /** Shares existing entries through a checklist, so that the user sees each entry before it is sent. */
 
 import * as vscode from 'vscode';
-import { groupBy } from '../../core/base/group-by';
 import { describeUnreadEntryFiles } from '../../core/client/project/entry-files';
 import { getTitle } from '../../core/model/entry/entry';
 import { getKindInfo, getPreviewText } from '../../core/model/entry/entry-kind';
@@ -76,7 +75,7 @@ function toItems(choices: readonly Choice[], isPreselected: boolean | undefined)
     const picked = isPreselected ?? isSuggestedForSharing(choice.entry);
     return { label: toQuickPickText(title), description, detail, picked, choice };
   };
-  return [...groupBy(choices, ({ entry }) => toHeading(entry))].flatMap(([label, group]) => [
+  return [...Map.groupBy(choices, ({ entry }) => toHeading(entry))].flatMap(([label, group]) => [
     { label, kind: vscode.QuickPickItemKind.Separator },
     ...group.map(toItem),
   ]);
@@ -159,7 +158,7 @@ export async function showShareChecklist(app: App, projects: readonly Project[],
   // A rule has no page, and is reviewed in its file.
   const needsNoList = checklist.isOneEntry === true && first !== undefined && first.entry.kind !== 'rule';
   const pickedChoices = needsNoList ? await confirmEntry(app, first, checklist) : await pickEntries(choices, checklist);
-  for (const [project, picked] of groupBy(pickedChoices, (choice) => choice.project)) {
+  for (const [project, picked] of Map.groupBy(pickedChoices, (choice) => choice.project)) {
     const entries = picked.map(({ entry }) => entry);
     await sharePicked(app, project, entries);
   }

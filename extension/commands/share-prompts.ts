@@ -9,7 +9,7 @@ import { getTypeInfo } from '../../core/model/entry/entry-types';
 import { toPlainTitle } from '../../core/model/entry/untrusted-text';
 import type { TakeEarlyText } from '../common/early-text';
 import { FIELD_STEPS, getQuestion } from '../common/field-prompts';
-import { askText, canBindShiftEnter, type PromptAnswer } from '../common/text-prompt';
+import { askText, type PromptAnswer } from '../common/text-prompt';
 import { showSuccess } from '../common/vscode-helpers';
 import type { Project } from '../project/project';
 import { describeNewAudience } from '../share/audience';
@@ -179,8 +179,6 @@ class EntryPrompts {
     options: Omit<Parameters<typeof askText>[0], 'prompt'>,
   ): Promise<PromptAnswer | undefined> {
     const audience = await describeNewAudience(this.app.hub, this.project, this.type);
-    const hasShiftEnter = await canBindShiftEnter();
-    const moreHint = hasShiftEnter ? ' To write more, press Shift+Enter.' : '';
     if (typing.isCanceled) {
       const earlyText = await typing.stop();
       options.saved.value = earlyText === '' ? options.saved.value : earlyText;
@@ -191,7 +189,7 @@ class EntryPrompts {
       const buttons = [...(options.buttons ?? [])];
       if (this.code !== undefined) buttons.push(OMIT_CODE_BUTTON);
       buttons.push(EDITOR_BUTTON);
-      const prompt = `${audience}${this.describeCode()}${moreHint}`;
+      const prompt = `${audience}${this.describeCode()} To write more, press Shift+Enter.`;
       const listNames = (): Promise<readonly string[]> => listUserNames(this.project);
       return askText({ ...options, prompt, buttons, listNames, shiftEnterButton: EDITOR_BUTTON, takeEarlyText });
     };

@@ -1,7 +1,6 @@
 /** A prompt for one line of text, which keeps what the user has typed until the caller has stored it. */
 
 import * as vscode from 'vscode';
-import { lazy } from '../../core/base/lazy';
 import { EarlyText, type TakeEarlyText } from './early-text';
 import { type ListNames, MentionHints } from './mention-hints';
 import { toMessageText } from './safe-text';
@@ -49,14 +48,6 @@ export interface PromptAnswer {
 const MAX_PROMPT_LENGTH = 400;
 
 const shiftEnterEmitter = new vscode.EventEmitter<void>();
-
-/**
- * Whether Shift+Enter can have its own action in a prompt. Before VS Code had the command `quickInput.accept`, a prompt
- * took Shift+Enter for Enter, whatever was bound to it.
- */
-export const canBindShiftEnter = lazy(async () =>
-  (await vscode.commands.getCommands(true)).includes('quickInput.accept'),
-);
 
 /** Tells the open prompt that Shift+Enter was pressed. A keybinding runs this, because a prompt doesn't report keys. */
 export const pressShiftEnter = (): void => shiftEnterEmitter.fire();

@@ -3,7 +3,6 @@
  * shared on one day. A long one is a "burst", and is folded after its first rows. This module has no side effects.
  */
 
-import { groupBy } from '../../core/base/group-by';
 import { formatLocalDay } from '../../core/model/context-files/entry-input';
 import { getPersonName } from '../../core/model/entry/entry';
 import { type ArrivedEntry, createUnreadTest, type FeedReader, type ReadMark } from '../../core/model/entry/read-mark';
@@ -90,7 +89,7 @@ export function getBatchLimit({ groupLimits }: GroupLayout, { name, items }: Bat
 /** @returns the batches, newest first, each with its items in the given order */
 export function listBatches<Item>(items: readonly Item[], getArrival: (item: Item) => Arrival): Batch<Item>[] {
   const placedItems = items.map((item) => ({ item, arrival: getArrival(item) }));
-  const batches = groupBy(placedItems, ({ arrival }) => `${getArrivalDay(arrival)} in ${arrival.origin}`);
+  const batches = Map.groupBy(placedItems, ({ arrival }) => `${getArrivalDay(arrival)} in ${arrival.origin}`);
   return [...batches]
     .map(([name, members]): Batch<Item> => {
       const newest = members.map(({ arrival }) => arrival).reduce((a, b) => (compareArrivals(a, b) > 0 ? b : a));

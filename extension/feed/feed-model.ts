@@ -12,7 +12,6 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { groupBy } from '../../core/base/group-by';
 import type { FlagAnswer, MentionedEntry, RepliedEntry } from '../../core/client/catalog/catalog';
 import { entryKey, type EntryName } from '../../core/model/entry/entry';
 import type { Note } from '../../core/model/entry/notes';
@@ -350,7 +349,7 @@ export class FeedModel {
     placedRows.sort((a, b) => compareArrivals(a.arrival, b.arrival));
 
     const findPeriod = createArrivalPeriodFinder(now);
-    const rowsByPeriod = groupBy(placedRows, ({ arrival }) => findPeriod(arrival));
+    const rowsByPeriod = Map.groupBy(placedRows, ({ arrival }) => findPeriod(arrival));
     const groups = [...rowsByPeriod].map(([period, placed]) => ({ period, rows: placed.map(({ row }) => row) }));
     return { groups, hasMore: shownBatches.length < batches.length || this.listUncountedDays().length > 0 };
   }
@@ -575,7 +574,7 @@ export class FeedModel {
 
   /** Creates a function that tells whether an entry has one of these rows. */
   private createRowTest(rows: readonly EntryRow[]): (entry: CountedEntry) => boolean {
-    const rowsBySequence = groupBy(rows, ({ entry }) => entry.sequence);
+    const rowsBySequence = Map.groupBy(rows, ({ entry }) => entry.sequence);
     const getHubId = ({ source }: CountedEntry): string => this.getPage(source).hubId;
     return (item) => rowsBySequence.get(item.entry.sequence)?.some((row) => getHubId(row) === getHubId(item)) === true;
   }
@@ -674,7 +673,7 @@ export class FeedModel {
   /** Collects the selected entries from all projects. An entry that several of them have received is listed once. */
   private listDistinct(select: (id: SourceId, page: FeedPage) => readonly ArrivedEntry[]): CountedEntry[] {
     const distinct: CountedEntry[] = [];
-    for (const hubSources of groupBy([...this.sources], ([, { page }]) => page.hubId).values()) {
+    for (const hubSources of Map.groupBy([...this.sources], ([, { page }]) => page.hubId).values()) {
       const entriesBySequence = new Map<number, CountedEntry>();
       for (const [source, { page }] of hubSources) {
         for (const entry of select(source, page)) entriesBySequence.set(entry.sequence, { source, entry });

@@ -9,7 +9,6 @@
 
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
-import { groupBy } from '../../core/base/group-by';
 import { describeFlagAnswer } from '../../core/client/catalog/user-feed';
 import { getKindInfo } from '../../core/model/entry/entry-kind';
 import { formatNoteText, type Note } from '../../core/model/entry/notes';
@@ -142,7 +141,7 @@ export class WhatsNewCards implements WhatsNewSource {
   /** Lists the entries to remove from the unread cards: those no longer stored, and those now under "For you". */
   async listRemoved(entries: readonly EntryStub[]): Promise<readonly EntryStub[]> {
     const isForYou = this.services.view.model.createForYouTest();
-    const batches = [...groupBy(entries, ({ source }) => source)].map(async ([source, batch]) => {
+    const batches = [...Map.groupBy(entries, ({ source }) => source)].map(async ([source, batch]) => {
       const catalog = this.services.projects.byId(source)?.openCatalog();
       const stored = new Set(await catalog?.listStoredSequences(listSequences(batch)));
       return batch.filter((stub) => !stored.has(stub.entry.sequence) || isForYou(stub));
@@ -154,7 +153,7 @@ export class WhatsNewCards implements WhatsNewSource {
   async loadRows(entries: readonly EntryStub[]): Promise<ReadonlyMap<string, EntryRow>> {
     const { projects, view } = this.services;
     const rows = new Map<string, EntryRow>();
-    for (const [source, batch] of groupBy(entries, (stub) => stub.source)) {
+    for (const [source, batch] of Map.groupBy(entries, (stub) => stub.source)) {
       const keys = new Map(batch.map(({ key, entry }) => [entry.sequence, key]));
       const views = await projects.byId(source)?.openCatalog().getShared(listSequences(batch));
       for (const entry of views ?? []) rows.set(keys.get(entry.sequence) ?? '', view.model.toEntryRow(source, entry));

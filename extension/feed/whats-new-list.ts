@@ -3,7 +3,6 @@
  * whatever arrives or is read later. This module does not import `vscode`.
  */
 
-import { groupBy } from '../../core/base/group-by';
 import { getFeedSequence } from '../../core/model/entry/read-mark';
 import type { SourceId } from './entry-actions';
 import type { EntryStub } from './feed-model';
@@ -81,7 +80,7 @@ export class WhatsNewList {
     const entries = this.listUnread().filter(
       ({ source: id, entry }) => getFeedSequence(entry) <= (this.lastSequences.get(id) ?? 0),
     );
-    this.entriesByProject = groupBy(entries, ({ entry }) => entry.origin);
+    this.entriesByProject = Map.groupBy(entries, ({ entry }) => entry.origin);
     this.listedKeys = new Set(entries.map(({ key }) => key));
   }
 
@@ -96,7 +95,7 @@ export class WhatsNewList {
   }
 
   get state(): WhatsNewState {
-    const shownCounts = [...groupBy(this.listShown(), ({ entry }) => entry.origin)].map(
+    const shownCounts = [...Map.groupBy(this.listShown(), ({ entry }) => entry.origin)].map(
       ([project, { length }]) => [project, length] as const,
     );
     return { project: this.project, lastSequences: [...this.lastSequences], shownCounts };

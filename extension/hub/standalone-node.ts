@@ -7,9 +7,9 @@ import { execFile } from 'node:child_process';
 import fs from 'node:fs/promises';
 import path from 'node:path';
 import { promisify } from 'node:util';
+import { canRunOnNode, REQUIRED_NODE_VERSION } from '../../core/base/node-version';
 import { type Env, findCommand, isWindows } from '../../core/machine/files/platform';
 
-const MIN_NODE_VERSION = '20.18';
 const PROBE_TIMEOUT_MS = 10_000;
 
 /** Whether this process runs in a desktop editor on Windows. */
@@ -25,7 +25,7 @@ export async function findNodeOnPath(env: Env): Promise<string | undefined> {
     const args = ['-p', 'process.versions.node + "\\n" + process.execPath'];
     const { stdout } = await promisify(execFile)(command, args, { env, timeout: PROBE_TIMEOUT_MS, windowsHide: true });
     const [version = '', file = ''] = stdout.split(/\r?\n/);
-    return version.localeCompare(MIN_NODE_VERSION, 'en', { numeric: true }) < 0 ? undefined : await fs.realpath(file);
+    return canRunOnNode(version) ? await fs.realpath(file) : undefined;
   } catch {
     return undefined;
   }
@@ -42,5 +42,5 @@ export async function findUpdateWarning(editorPath = process.execPath): Promise<
   if (editorPath.startsWith('/snap/'))
     return 'Snap doesn\'t update VS Code while a local hub that it started is running. To let it update, run "Stop Local Hub" before you quit, or start the hub from a terminal outside VS Code.';
   if (!isWindowsEditor || (await findStandaloneNode()) !== undefined) return undefined;
-  return `The local hub runs as part of VS Code, so a VS Code update waits for the hub and then stops it. No data is lost. To avoid the delay, install Node.js ${MIN_NODE_VERSION} or later.`;
+  return `The local hub runs as part of VS Code, so a VS Code update waits for the hub and then stops it. No data is lost. To avoid the delay, install Node.js ${REQUIRED_NODE_VERSION} or later.`;
 }

@@ -4,7 +4,6 @@
  */
 
 import * as vscode from 'vscode';
-import { groupBy } from '../../core/base/group-by';
 import { HELD_LABELS } from '../../core/model/entry/held-files';
 import { getStateLabel } from '../../core/model/entry/stage';
 import { escapeLine, toPlainTitle } from '../../core/model/entry/untrusted-text';
@@ -120,7 +119,7 @@ export class RecordsView implements vscode.Disposable {
     const projects = this.projects.all;
     const folders: FolderNode[] = [];
     for (const project of projects) {
-      for (const [folder, records] of groupBy(project.records.all, (record) => record.folder)) {
+      for (const [folder, records] of Map.groupBy(project.records.all, (record) => record.folder)) {
         const needsProjectName = projects.length > 1 || folder === '';
         folders.push({
           id: `${project.id} ${folder}`,

@@ -1,7 +1,6 @@
 /** Renders a rule's page. All of the rule's text is untrusted. Does not import `vscode`. */
 
 import path from 'node:path';
-import { groupBy } from '../../core/base/group-by';
 import { pluralize } from '../../core/base/units';
 import { type SummaryField, summarizeRule } from '../../core/rules/formats/summary-fields';
 import type { SummaryText } from '../../core/rules/patterns/pattern-summary';
@@ -65,7 +64,7 @@ export function formatMatchTotal({ count, isComplete }: MatchList): string {
 }
 
 export function renderMatches(root: string, matches: MatchList): string {
-  const groups = [...groupBy(matches.listed, ({ file }) => file)].map(([file, fileMatches]) => {
+  const groups = [...Map.groupBy(matches.listed, ({ file }) => file)].map(([file, fileMatches]) => {
     const rows = fileMatches.map(({ text, line, column, endColumn }) => {
       const href = toCommandHref(OPEN_MATCH_COMMAND, { file: path.join(root, file), line, column, endColumn });
       return `<li><a href="${href}" title="Go to line ${line}"><span class="muted">${line}</span>${codeToHtml(text)}</a></li>`;

@@ -1,6 +1,5 @@
 /** Turns news into one message that fits the chat. What doesn't fit is counted, and its recipients are still pinged. */
 
-import { groupBy } from '../../core/base/group-by';
 import { entryKey, getPersonName } from '../../core/model/entry/entry';
 import { isRepositoryClient, toSafeName } from '../../core/model/entry/untrusted-text';
 import { buildEntryLink, type LinkedHub } from '../../core/model/protocol/entry-link';
@@ -47,7 +46,7 @@ export function toMessageLine({ action, client, entry, recipients }: AddressedNe
 }
 
 function summarize(omitted: readonly AddressedNews[], { webAddress }: LinkedHub): MessageLine {
-  const projects = [...groupBy(omitted, ({ entry }) => entry.origin)].sort(([, a], [, b]) => b.length - a.length);
+  const projects = [...Map.groupBy(omitted, ({ entry }) => entry.origin)].sort(([, a], [, b]) => b.length - a.length);
   const counts = projects
     .slice(0, MAX_COUNTED_PROJECTS)
     .map(([origin, news]) => `${formatName(origin)} (${news.length})`);

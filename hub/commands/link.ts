@@ -3,7 +3,6 @@
 import path from 'node:path';
 import type { Command } from 'commander';
 import { HubError } from '../../core/base/errors';
-import { groupBy } from '../../core/base/group-by';
 import { getProjectSuffix } from '../../core/integrations/ci/project-slug';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { normalizeProjectName } from '../../core/machine/lookup/typed-names';
@@ -199,7 +198,7 @@ async function linkRepositories(run: CommandRun<LinkFlags>, name: string | undef
   if (name === undefined && Object.keys(linkFlags).length === 0) return listLinks(run);
 
   const plannedLinks = await planLinks(run, name);
-  const clientsByProject = groupBy(await fetchClients(run), ({ project }) => project);
+  const clientsByProject = Map.groupBy(await fetchClients(run), ({ project }) => project);
   for (const [project, { link, isPublic, isListed }] of plannedLinks) {
     try {
       const clients = clientsByProject.get(project) ?? [];

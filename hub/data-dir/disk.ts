@@ -109,15 +109,13 @@ const truncate = promisify(fs.ftruncate);
  * Returns the open file's size if `path` still refers to it. The check is synchronous because it runs before every
  * append, and using the thread pool would cost ten times as much.
  */
-function readSizeAt(fd: number, device: number | undefined, path: string): number | undefined {
+function readSizeAt(fd: number, path: string): number | undefined {
   const pathStats = fs.lstatSync(path, { throwIfNoEntry: false });
-  const { ino, size } = fs.fstatSync(fd);
-  return pathStats?.ino === ino && pathStats.dev === device ? size : undefined;
+  const { dev, ino, size } = fs.fstatSync(fd);
+  return pathStats?.ino === ino && pathStats.dev === dev ? size : undefined;
 }
 
-function createDiskFile(fd: number, openedPath: string): DiskFile {
-  // Take the device from lstat, not fstat. On Windows, the two disagree in Node 22.12 to 22.16, 23, 24.0 and 24.1.
-  const device = fs.lstatSync(openedPath, { throwIfNoEntry: false })?.dev;
+function createDiskFile(fd: number): DiskFile {
   return {
     read: async (buffer, position) => (await read(fd, buffer, 0, buffer.length, position)).bytesRead,
     write: async (bytes, position) => {
@@ -128,14 +126,14 @@ function createDiskFile(fd: number, openedPath: string): DiskFile {
     sync: () => sync(fd),
     truncate: (length) => truncate(fd, length),
     size: () => new Promise((resolve) => resolve(fs.fstatSync(fd).size)),
-    sizeAt: (path) => new Promise((resolve) => resolve(readSizeAt(fd, device, path))),
+    sizeAt: (path) => new Promise((resolve) => resolve(readSizeAt(fd, path))),
     close: () => close(fd),
   };
 }
 
 async function openFile(path: string, mode: OpenMode): Promise<DiskFile> {
   const fd = await open(path, OPEN_FLAGS[mode], PRIVATE_FILE_MODE);
-  if (fs.fstatSync(fd).isFile()) return createDiskFile(fd, path);
+  if (fs.fstatSync(fd).isFile()) return createDiskFile(fd);
   await close(fd);
   throw Object.assign(new Error(`${path} is not a regular file`), { code: 'EINVAL' });
 }

@@ -8,7 +8,6 @@
 
 import { randomUUID } from 'node:crypto';
 import { type HubError, onHubError } from '../../core/base/errors';
-import { groupBy } from '../../core/base/group-by';
 import { MAX_MARK_IDS } from '../../core/base/limits';
 import { pluralize } from '../../core/base/units';
 import { entryKey, type ErasedNote, isFlagKind, type StoredEntry } from '../../core/model/entry/entry';
@@ -44,7 +43,7 @@ async function proposeErasure(
   notes: readonly NoteLine[],
   describe: (note: NoteLine) => ErasedNote,
 ): Promise<void> {
-  for (const group of groupBy(notes, ({ entry }) => `${entry.origin} ${entry.type}`).values()) {
+  for (const group of Map.groupBy(notes, ({ entry }) => `${entry.origin} ${entry.type}`).values()) {
     const [first] = group;
     if (first === undefined) continue;
     const { origin, type } = first.entry;

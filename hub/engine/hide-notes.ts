@@ -1,6 +1,5 @@
 /** Hides and unhides a user's notes: their flags, answers and replies. */
 
-import { groupBy } from '../../core/base/group-by';
 import { MAX_MARK_IDS } from '../../core/base/limits';
 import type { EntryName } from '../../core/model/entry/entry';
 import { type HideDetails, toHideContent } from '../store/hide-details';
@@ -14,7 +13,7 @@ export async function appendNoteMarks(
   kind: 'hidden' | 'shown',
   author: { readonly client: string; readonly details: HideDetails },
 ): Promise<void> {
-  for (const group of groupBy(notes, ({ origin, type }) => `${origin} ${type}`).values()) {
+  for (const group of Map.groupBy(notes, ({ origin, type }) => `${origin} ${type}`).values()) {
     const [first] = group;
     if (first === undefined) continue;
     const { origin, type } = first;

@@ -1,6 +1,5 @@
 /** Works out which versions a request to hide or unhide covers, including those that a restore has lost. */
 
-import { groupBy } from '../../core/base/group-by';
 import { entryKey, type EntryName, isEntryType } from '../../core/model/entry/entry';
 import { parseLineTail } from '../store/log-reader';
 import type { HideTarget } from './hides';
@@ -49,7 +48,7 @@ export async function readEntries(
 /** Returns the selected versions of an entry, and all that follow them. */
 export function addLaterVersions(entry: readonly VersionState[], selectedKeys: ReadonlySet<string>): VersionState[] {
   const covered = new Set(entry.filter((version) => selectedKeys.has(entryKey(version))));
-  const byParent = groupBy(entry, ({ supersedes }) => supersedes);
+  const byParent = Map.groupBy(entry, ({ supersedes }) => supersedes);
   // The set grows during this loop.
   for (const { id } of covered) for (const version of byParent.get(id) ?? []) covered.add(version);
   return [...covered];

@@ -6,7 +6,6 @@
  */
 
 import { randomUUID } from 'node:crypto';
-import { groupBy } from '../../core/base/group-by';
 import { MAX_MARK_IDS } from '../../core/base/limits';
 import { entryKey, type EntryName } from '../../core/model/entry/entry';
 import { type HideDetails, hideDetailsSchema, toHideContent } from '../store/hide-details';
@@ -75,7 +74,7 @@ export async function appendHideMarks(
       ' ',
     );
 
-  for (const group of groupBy(targets, toGroup).values()) {
+  for (const group of Map.groupBy(targets, toGroup).values()) {
     for (let start = 0; start < group.length; start += MAX_MARK_IDS) {
       const versions = group.slice(start, start + MAX_MARK_IDS);
       const [first] = versions;

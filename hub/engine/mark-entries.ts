@@ -5,7 +5,6 @@
 
 import { randomUUID } from 'node:crypto';
 import { HubError } from '../../core/base/errors';
-import { groupBy } from '../../core/base/group-by';
 import { MAX_MARK_IDS } from '../../core/base/limits';
 import { shellCommand } from '../../core/base/shell-quote';
 import { formatLabel, parseLabel } from '../../core/documents/records/number';
@@ -576,7 +575,7 @@ export async function withholdAgain(
   const request = { mark: 'redacted', reason: eraser.content, of: {} } as const;
   // Record the lines as a writer's, because a writer may have erased them. Only an operator's lines hold back rules.
   await rememberLines(engine, unmarkedEntries, 'writer');
-  for (const [time, datedEntries] of groupBy(unmarkedEntries, (entry) => findTime(entryKey(entry)))) {
+  for (const [time, datedEntries] of Map.groupBy(unmarkedEntries, (entry) => findTime(entryKey(entry)))) {
     for (const target of groupIntoMarks(datedEntries)) await proposeMark(engine, request, OPERATOR, target, time);
   }
   await eraseWithEntry(eraser, await listNotesWithText(eraser.summary, unmarkedEntries.map(entryKey)));

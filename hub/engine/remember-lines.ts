@@ -6,7 +6,6 @@
 
 import { randomBytes } from 'node:crypto';
 import { HubError } from '../../core/base/errors';
-import { groupBy } from '../../core/base/group-by';
 import type { StoredEntry } from '../../core/model/entry/entry';
 import type { ClientTable } from '../state/client-table';
 import { HASH_LENGTH, type HashGroup } from '../state/erased-lines';
@@ -71,7 +70,7 @@ export const rememberLines = (
   by: HashGroup['by'],
 ): Promise<string | undefined> =>
   tryToRemember(async () => {
-    for (const [project, projectVersions] of groupBy(versions, ({ origin }) => origin)) {
+    for (const [project, projectVersions] of Map.groupBy(versions, ({ origin }) => origin)) {
       const key = getGroupKey(engine.clients.table, project, by);
       const seen = new Set<string>();
       let hashes = '';

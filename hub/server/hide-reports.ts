@@ -1,6 +1,5 @@
 /** Tells authors which of their entries are hidden, and operators which hidden entries have a new version. */
 
-import { groupBy } from '../../core/base/group-by';
 import { isAdoptionEntry } from '../../core/model/entry/adoption-id';
 import { entryKey, getTitle } from '../../core/model/entry/entry';
 import { canRead } from '../../core/model/protocol/read-access';
@@ -84,7 +83,7 @@ export function listHiddenUpdates(
   const versions = [...hides.values()].filter((hide) => canRead(readFilter, hide) && !hiddenEntries.isRedacted(hide));
   const firstKeys = new Map<string, string>();
   const updates: HiddenUpdate[] = [];
-  for (const [key, entry] of groupBy(versions.sort(compareTimes), (hide) => findFirstKey(hides, hide, firstKeys))) {
+  for (const [key, entry] of Map.groupBy(versions.sort(compareTimes), (hide) => findFirstKey(hides, hide, firstKeys))) {
     const newest = entry.at(-1);
     if (newest?.isHidden !== true || newest.details.cause !== 'later') continue;
     const { origin } = newest;

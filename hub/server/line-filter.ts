@@ -44,7 +44,7 @@ type Names = ReadonlySet<string> | undefined;
 function intersect(a: Names, b: Names): Names {
   if (a === undefined) return b;
   if (b === undefined) return a;
-  return new Set([...a].filter((name) => b.has(name)));
+  return a.intersection(b);
 }
 
 /**

@@ -2,7 +2,6 @@
 
 import { randomBytes } from 'node:crypto';
 import { HubError } from '../../core/base/errors';
-import { groupBy } from '../../core/base/group-by';
 import { shellQuote } from '../../core/base/shell-quote';
 import { DAY_MS } from '../../core/base/units';
 import { sha256Hex } from '../../core/machine/files/sha256';
@@ -386,7 +385,7 @@ export class PeopleAdmin {
     const { clients } = this.deps.engine;
     const people = new Map(clients.table.people.map((person) => [person.name, person]));
     const getOwnerName = ({ person, client }: ClientRecord): string => person ?? getPersonName(client);
-    const clientsByOwner = groupBy(clients.list(), getOwnerName);
+    const clientsByOwner = Map.groupBy(clients.list(), getOwnerName);
     for (const record of clients.list()) {
       const name = getOwnerName(record);
       // The hub's administrator can connect projects without an invitation, and is listed as a writer.

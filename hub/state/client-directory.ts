@@ -1,6 +1,5 @@
 /** Looks up clients, users, machines and invitations in the latest committed client table. */
 
-import { groupBy } from '../../core/base/group-by';
 import type { ReaderNote } from '../../core/model/protocol/mirror';
 import type { ClientTable } from './client-table';
 import { coversSession, type EndedSession } from './ended-sessions';
@@ -55,7 +54,7 @@ export class ClientDirectory {
     this.people = new Map(table.people.map((person) => [person.name, person]));
     this.machines = indexWithPerson(table, ({ machines }) => machines);
     this.invitations = indexWithPerson(table, ({ invitations }) => invitations);
-    this.endedSessions = groupBy(table.endedSessions ?? [], ({ owner }) => owner);
+    this.endedSessions = Map.groupBy(table.endedSessions ?? [], ({ owner }) => owner);
 
     const workingLinks = table.records.filter((record) => isActiveLink(record) && record.token_digest === LINK_DIGEST);
     this.jobs = indexJobs(workingLinks);

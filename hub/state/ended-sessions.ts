@@ -4,7 +4,6 @@
  */
 
 import * as z from 'zod';
-import { groupBy } from '../../core/base/group-by';
 
 export const endedSessionSchema = z.object({
   /** The kind and ID of the token that started the session, such as `machine.0123456789abcdef`. */
@@ -53,5 +52,5 @@ function compact(sessions: readonly EndedSession[]): EndedSession[] {
 /** Removes duplicates, and the records that have expired at `now`. */
 export function mergeEndedSessions(sessions: readonly EndedSession[], now: string): readonly EndedSession[] {
   const neededSessions = sessions.filter(({ expires_at }) => expires_at > now);
-  return [...groupBy(neededSessions, ({ owner }) => owner).values()].flatMap(compact);
+  return [...Map.groupBy(neededSessions, ({ owner }) => owner).values()].flatMap(compact);
 }

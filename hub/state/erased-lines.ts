@@ -4,7 +4,6 @@
  */
 
 import * as z from 'zod';
-import { groupBy } from '../../core/base/group-by';
 import { projectSchema } from '../../core/model/protocol/schemas';
 
 /** In base64url characters, which makes 48 bits. */
@@ -28,7 +27,7 @@ export const splitHashes = (hashes: string): string[] =>
 
 export function mergeHashGroups(list: readonly HashGroup[]): readonly HashGroup[] {
   const merged: HashGroup[] = [];
-  for (const [group, ...others] of groupBy(list, ({ key }) => key).values()) {
+  for (const [group, ...others] of Map.groupBy(list, ({ key }) => key).values()) {
     if (group === undefined) continue;
     if (others.length === 0) {
       merged.push(group);

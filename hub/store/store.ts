@@ -1,7 +1,6 @@
 /** The running hub's store. Writes batches durably and reads the log. The engine must not append concurrently. */
 
 import { getErrorMessage, HubError, onHubError } from '../../core/base/errors';
-import { groupBy } from '../../core/base/group-by';
 import { entryKey } from '../../core/model/entry/entry';
 import type { Cursor } from '../../core/model/protocol/log-line';
 import { assertClientsNotEdited, writeClients } from '../data-dir/clients-file';
@@ -70,7 +69,7 @@ export class Store extends LogRanges {
   /** The file is read once, because a repair needs a stopped hub. The hub works without it. */
   readQuarantined(): Promise<VersionsByKey> {
     this.quarantined ??= readWholeFile(this.deps.disk, this.files.quarantine).then(
-      (bytes) => groupBy(bytes === undefined ? [] : listQuarantinedVersions(bytes), entryKey),
+      (bytes) => Map.groupBy(bytes === undefined ? [] : listQuarantinedVersions(bytes), entryKey),
       (error: unknown) => {
         this.warn(`Could not read ${this.files.quarantine}: ${getErrorMessage(error)}`);
         return new Map();

@@ -17,7 +17,6 @@
  * A file that was split into several entries leaves chains without an item. `findLeftover` decides about those.
  */
 
-import { groupBy } from '../../core/base/group-by';
 import { isRealNumber, parseLabel } from '../../core/documents/records/number';
 import { listParents } from '../../core/documents/records/paths';
 import { isDerivedId } from '../../core/model/context-files/model';
@@ -78,7 +77,7 @@ export class Upgrade {
     this.recordsByPath = new Map(records.flatMap((item) => listPaths(item).map((file) => [file, item])));
 
     const derivedChains = chains.all.filter(({ id }) => isDerivedId(id));
-    this.chainsByPath = groupBy(derivedChains, findShownPath);
+    this.chainsByPath = Map.groupBy(derivedChains, findShownPath);
     this.newFolderItems = new Set(this.listNewFolderItems(records));
     const orphans = derivedChains.filter((chain) => !this.itemsByChain.has(chain));
     this.orphanIds = orphans.flatMap((chain) => this.listWithheldIds(chain));
@@ -228,7 +227,7 @@ export class Upgrade {
     const { chains, recordFolders, hadRecord } = this.input;
     const folders = new Set(recordFolders);
     const findFolder = ({ file }: TipItem) => [file, ...listParents(file)].find((folder) => folders.has(folder));
-    return [...groupBy(records, findFolder).values()]
+    return [...Map.groupBy(records, findFolder).values()]
       .filter((group) => group.some(({ record }) => record !== undefined && hadRecord(record)))
       .filter((group) => group.every(({ id }) => chains.find(id)?.lastFinal === undefined))
       .flat();

@@ -3,7 +3,6 @@
  * each entry's lifecycle before and after that stretch, so a chat agrees with the feed about stages and imports.
  */
 
-import { groupBy } from '../../core/base/group-by';
 import { scanArrivals } from '../../core/machine/cache-db/feed-queries';
 import { IN_LIST } from '../../core/machine/cache-db/reply-table';
 import { CachedVersions } from '../../core/machine/cache-db/version-source';
@@ -126,7 +125,7 @@ class ChatNewsScan {
     const { lifecycles } = this.getSource(this.range.upToSequence);
     const notes = this.selectNotes('sequence > ? and sequence <= ?', this.range.afterSequence, this.range.upToSequence);
     const news: ChatNews[] = [];
-    for (const [entry, entryNotes] of groupBy(notes, (note) => lifecycles.find(note))) {
+    for (const [entry, entryNotes] of Map.groupBy(notes, (note) => lifecycles.find(note))) {
       if (entry !== undefined) news.push(...this.describeNotes(entry, entryNotes));
     }
     return news;

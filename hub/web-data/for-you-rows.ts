@@ -1,6 +1,5 @@
 /** Turns what is "For you" into the web UI's rows, one for each entry. */
 
-import { groupBy } from '../../core/base/group-by';
 import type { EntryReader } from '../../core/machine/cache-db/entry-reader';
 import { selectForYou } from '../../core/machine/cache-db/for-you';
 import type { Sqlite } from '../../core/machine/database/sqlite';
@@ -78,7 +77,9 @@ export function listForYouRows(
   ].sort((a, b) => a.sequence - b.sequence);
 
   const rows: ForYouRow[] = [];
-  for (const [key, items] of groupBy(allItems, ({ entry }) => entryKey({ origin: entry.origin, id: entry.first_id }))) {
+  for (const [key, items] of Map.groupBy(allItems, ({ entry }) =>
+    entryKey({ origin: entry.origin, id: entry.first_id }),
+  )) {
     const newest = items.at(-1);
     if (newest !== undefined && (newest.isMention || !hasAnswered(newest.entry, newest)))
       rows.push(toRow(key, items, newest));

@@ -1,6 +1,5 @@
 /** Presents guides in the web UI's search results. */
 
-import { groupBy } from '../../core/base/group-by';
 import { listCorrections } from '../../core/model/entry/search-corrections';
 import { toTitleLine } from '../../core/model/entry/untrusted-text';
 import { type EntryList, type GuideRow, MAX_SEARCH_RESULTS } from '../../core/model/protocol/web-api';
@@ -24,7 +23,7 @@ export function countGuides(
   const matches = [...(candidates?.termCounts ?? [])].filter(([, counts]) => counts.some((count) => count > 0));
   const guides = new Set([...hits.filter(isGuideHit).map(({ entry }) => entry), ...matches.map(([guide]) => guide)]);
   const listedGuides = [...guides].slice(0, MAX_SEARCH_RESULTS);
-  const byProject = groupBy(listedGuides, ({ project }) => project);
+  const byProject = Map.groupBy(listedGuides, ({ project }) => project);
   return {
     guide_total: listedGuides.length,
     guide_projects: Array.from(byProject, ([name, { length }]) => [name, length]),

@@ -2,7 +2,6 @@
  * Index queries for the web UI. Results exclude superseded versions and any entries that aren't visible to the reader.
  */
 
-import { groupBy } from '../../core/base/group-by';
 import { DAY_MS } from '../../core/base/units';
 import type { EntryReader } from '../../core/machine/cache-db/entry-reader';
 import { BACKLOG_CONDITION, RECEIVED_TIME, REPEAT_CONDITION } from '../../core/machine/cache-db/feed-conditions';
@@ -301,7 +300,7 @@ export function buildProjectRows(
   nowMs: number,
   reader: ReadFilter,
 ): readonly Omit<ProjectRow, 'people'>[] {
-  const rows = [...groupBy(counts, getOrigin)].map(([project, projectCounts]) => {
+  const rows = [...Map.groupBy(counts, getOrigin)].map(([project, projectCounts]) => {
     const last_at = projectCounts.reduce((lastDay, { day }) => (day > lastDay ? day : lastDay), '');
     const lastCondition = `origin = ? and ${READABLE_CONDITION} order by sequence desc limit 1`;
     const [lastReceived] = selectEntriesWhere(sql, reader, lastCondition, project);

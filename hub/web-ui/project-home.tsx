@@ -2,7 +2,6 @@
 
 import type { JSX, TargetedSubmitEvent } from 'preact';
 import { useEffect, useLayoutEffect } from 'preact/hooks';
-import { groupBy } from '../../core/base/group-by';
 import { ENTRY_KINDS, getKindInfo } from '../../core/model/entry/entry-kind';
 import { describeMirrorState } from '../../core/model/entry/mirror-notes';
 import type { Stage } from '../../core/model/entry/stage';
@@ -34,7 +33,7 @@ const isProposal = ({ stage, kind }: IndexRow): boolean =>
  */
 function hasNumbersPerFolder(records: readonly IndexRow[]): boolean {
   const merged = records.filter(({ stage }) => stage !== 'draft');
-  const labelGroups = [...groupBy(merged, ({ label }) => label).values()];
+  const labelGroups = [...Map.groupBy(merged, ({ label }) => label).values()];
   return labelGroups.some((group) => group.some(({ folder }) => folder !== group[0]?.folder));
 }
 
@@ -42,7 +41,7 @@ function hasNumbersPerFolder(records: readonly IndexRow[]): boolean {
 function listSections(rows: readonly IndexRow[], isByFolder: boolean): Section[] {
   const records = rows.filter(({ label }) => label !== undefined);
   const getTitle = ({ folder = '' }: IndexRow): string => (isByFolder && folder !== '' ? `ADRs in ${folder}` : 'ADRs');
-  const sections: Section[] = [...groupBy(records, getTitle)].sort(([a], [b]) => a.localeCompare(b));
+  const sections: Section[] = [...Map.groupBy(records, getTitle)].sort(([a], [b]) => a.localeCompare(b));
 
   for (const kind of ENTRY_KINDS) {
     const title = kind === 'decision' && records.length > 0 ? 'Other decisions' : getKindInfo(kind).plural;
@@ -52,7 +51,7 @@ function listSections(rows: readonly IndexRow[], isByFolder: boolean): Section[]
 }
 
 function StageFilter({ project, home: { rows, mirror } }: HomeProps): JSX.Element {
-  const rowsByStage = groupBy(rows, ({ stage }) => stage);
+  const rowsByStage = Map.groupBy(rows, ({ stage }) => stage);
   const stages = STAGES.filter((stage) => rowsByStage.has(stage));
   const countRows = (stage: Stage | undefined): number =>
     stage === undefined ? rows.length : (rowsByStage.get(stage) ?? []).length;

@@ -3,7 +3,6 @@
  * or redacted with ADR-21 (entry #40)."
  */
 
-import { groupBy } from '../../core/base/group-by';
 import { pluralize } from '../../core/base/units';
 import { capitalize } from '../../core/model/fields/labels';
 import { formatLineNumbers } from '../../core/model/protocol/secret-scanner';
@@ -59,4 +58,4 @@ function describeGroup(findings: readonly Finding[]): string {
 }
 
 export const describeFindings = (findings: readonly Finding[]): string =>
-  [...groupBy(findings, ({ cause, detail }) => `${cause} ${detail}`).values()].map(describeGroup).join(' ');
+  [...Map.groupBy(findings, ({ cause, detail }) => `${cause} ${detail}`).values()].map(describeGroup).join(' ');

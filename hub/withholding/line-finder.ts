@@ -3,7 +3,6 @@
  * lines may have other markup there, and other numbers. For example, `**Use** Redis` is found in `*Use* Redis`.
  */
 
-import { groupBy } from '../../core/base/group-by';
 import { reduceLine } from './comparable-lines';
 
 /** Limits the searches for a part of a line, because each one reads the whole file. */
@@ -14,7 +13,7 @@ const PREFIX_LENGTH = 40;
 /** Creates a function that returns a line's number, counting from 1. A repeated line gets its next occurrence. */
 export function createLineFinder(fileText: string): (lineText: string) => number | undefined {
   const lines = fileText.split(/\r\n?|\n/).map(reduceLine);
-  const indexesByLine = groupBy([...lines.keys()], (index) => lines[index] ?? '');
+  const indexesByLine = Map.groupBy([...lines.keys()], (index) => lines[index] ?? '');
   const useCounts = new Map<string, number>();
   let searchCount = 0;
 

@@ -10,8 +10,8 @@ import { ensureCondaEnvironment } from './conda.mjs';
 import { isolate, succeeds } from './isolate.mjs';
 
 const FOLDER = path.join(root, '.forge-programs');
-/** gitlab-ci-local needs rsync, and a newer Node.js than ctx does. */
-const CONDA_PACKAGES = ['gitea=1.25.5', 'act=0.2.87', 'rsync=3.4.4', 'nodejs=24.16.0'];
+/** gitlab-ci-local needs rsync. */
+const CONDA_PACKAGES = ['gitea=1.25.5', 'act=0.2.87', 'rsync=3.4.4'];
 
 /** Gitea refuses to run as root, so other users keep their own ID. */
 const ISOLATE = isolate('--map-current-user', '--keep-caps');

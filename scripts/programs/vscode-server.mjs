@@ -9,12 +9,11 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { installMissing } from './debian.mjs';
 
-/**
- * The newest VS Code version that the tests use, and the oldest version that the manifest's `engines.vscode` allows.
- */
-export const CURRENT_VERSION = '4.139.1';
-export const FLOOR_VERSION = '4.103.2';
-const NODE_VERSION = '22.23.3';
+export const CURRENT_VERSION = '4.151.0';
+/** The oldest server on npm that the manifest's `engines.vscode` allows. */
+export const FLOOR_VERSION = '4.133.0';
+/** The oldest Node.js that such an editor may have. */
+const NODE_VERSION = '24.15.0';
 const RIPGREP_VERSION = '1.18.0';
 
 const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '../..');

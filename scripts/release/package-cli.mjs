@@ -6,12 +6,12 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
-import { build, checkNode, ensureInstalled, root, runOrExit } from '../prepare.mjs';
+import { build, checkNode, ensureInstalled, OLDEST_RUNTIME, root, runOrExit } from '../prepare.mjs';
 
 const { values } = parseArgs({ options: { out: { type: 'string' }, 'no-build': { type: 'boolean' } } });
 
 if (!values['no-build']) {
-  checkNode();
+  checkNode(OLDEST_RUNTIME);
   await ensureInstalled();
   build();
 }

@@ -45,7 +45,7 @@ describe(`the GitLab template${FORGE_HINT}`, function () {
       ...Object.entries(variables).flatMap(([name, value]) => ['--variable', `${name}=${value}`]),
     ];
     const env = createCleanEnv(home);
-    const command = [path.join(CONDA_BIN, 'node'), GITLAB_CI_LOCAL, ...args];
+    const command = [process.execPath, GITLAB_CI_LOCAL, ...args];
     const { code, stdout, stderr } = await runProgram(command, {
       cwd,
       env: { ...env, PATH: `${env['PATH'] ?? ''}:${CONDA_BIN}` },

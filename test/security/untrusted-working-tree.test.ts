@@ -167,8 +167,7 @@ describe('T17: the working tree is not trusted', () => {
     for (const folder of [dir, received]) {
       assert.equal(fs.statSync(folder).mode & 0o777, 0o700);
       for (const name of fs.readdirSync(folder)) {
-        // Check only regular files. A lock file may have been removed by now, and the SQLite library for Node 20 uses
-        // an empty folder as its lock.
+        // Check only regular files. A lock file may have been removed by now.
         const file = fs.statSync(path.join(folder, name), { throwIfNoEntry: false });
         if (file?.isFile() === true) assert.equal(file.mode & 0o777, 0o600, name);
       }

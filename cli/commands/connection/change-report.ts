@@ -1,6 +1,5 @@
 /** Formats the share states that need attention, for `ctx status` and `ctx share`. */
 
-import { groupBy } from '../../../core/base/group-by';
 import { shellCommand } from '../../../core/base/shell-quote';
 import type { Catalog } from '../../../core/client/catalog/catalog';
 import type { OwnDraft } from '../../../core/client/operations/checkout';
@@ -313,7 +312,7 @@ function toDraftRow(draft: ListedDraft, wording: Wording): ListedEntry {
 }
 
 export function formatDrafts(drafts: readonly ListedDraft[], wording: Wording): string[] {
-  const groups = groupBy(drafts, getDraftGroup);
+  const groups = Map.groupBy(drafts, getDraftGroup);
   const listRows = (group: ReturnType<typeof getDraftGroup>): ListedEntry[] | undefined =>
     groups.get(group)?.map((draft) => toDraftRow(draft, wording));
   const staleRows = groups

@@ -2,7 +2,6 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { groupBy } from '../../../core/base/group-by';
 import type { ProgramIo } from '../../../core/base/program-io';
 import { pluralize } from '../../../core/base/units';
 import { containsRuleIndex } from '../../../core/client/agent-files/instruction-targets';
@@ -111,7 +110,7 @@ function formatOverview(listedRules: readonly ListedRule[], { set: ruleSet, skip
     (a, b) => scopeOrder.indexOf(a.rule.scope) - scopeOrder.indexOf(b.rule.scope),
   );
 
-  const groups = [...groupBy(sortedRules, ({ rule }) => describeRuleScope(rule))].map(([scope, group]) => [
+  const groups = [...Map.groupBy(sortedRules, ({ rule }) => describeRuleScope(rule))].map(([scope, group]) => [
     scope,
     ...group.flatMap((listedRule) => formatOverviewLines(listedRule, width)),
   ]);

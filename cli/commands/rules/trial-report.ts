@@ -4,7 +4,6 @@
  */
 
 import path from 'node:path';
-import { groupBy } from '../../../core/base/group-by';
 import { pluralize } from '../../../core/base/units';
 import type { ReplayedCommit } from '../../../core/client/rules/replay-history';
 import type { RuleTrial, TrialResult } from '../../../core/client/rules/try-rules';
@@ -50,7 +49,7 @@ function sampleEvenly<T>(items: readonly T[], limit: number): T[] {
  */
 function sampleMatches(matches: readonly FileViolation[]): FileViolation[] {
   const folderGroups = sampleEvenly(
-    [...groupBy(matches, ({ file }) => path.posix.dirname(file)).values()],
+    [...Map.groupBy(matches, ({ file }) => path.posix.dirname(file)).values()],
     MAX_SHOWN_MATCHES,
   );
   const firstMatches = new Set(folderGroups.flatMap((folderMatches) => folderMatches.slice(0, 1)));

@@ -1,7 +1,6 @@
 /** Groups a project's shared entries by kind and stage, in steps between which other work can run. */
 
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
-import { groupBy } from '../../base/group-by';
 import { type EntrySummary, selectEntrySummaries } from '../../machine/cache-db/project-totals';
 import { CachedVersions } from '../../machine/cache-db/version-source';
 import type { Sqlite } from '../../machine/database/sqlite';
@@ -66,7 +65,7 @@ export async function loadProjectContents(source: CatalogSource, origin: string)
   // The entry that was written last comes first.
   entries.sort((a, b) => Number(a.written < b.written) - Number(a.written > b.written) || b.sequence - a.sequence);
   const listedEntries = entries.filter(({ isListed }) => isListed);
-  const groups = groupBy(listedEntries, ({ category }) => category);
+  const groups = Map.groupBy(listedEntries, ({ category }) => category);
 
   const contents: ProjectContents[number][] = [];
   for (const category of CATEGORIES) {

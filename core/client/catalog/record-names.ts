@@ -1,7 +1,6 @@
 /** Tells whether a record's name, such as `shop/ADR-41`, opens that record when it is typed. */
 
 import { onHubError } from '../../base/errors';
-import { groupBy } from '../../base/group-by';
 import { selectRecordChains } from '../../machine/cache-db/record-queries';
 import { lookUpEntries } from '../../machine/lookup/find-entry';
 import { parseRecordContent } from '../../model/fields/record-content';
@@ -71,7 +70,7 @@ export class RecordNames {
    * rule's name too.
    */
   private async listKnownLabels(project: string): Promise<KnownLabels> {
-    const groups = [...groupBy(await this.listLabeledRecords(project), ({ label }) => label).values()];
+    const groups = [...Map.groupBy(await this.listLabeledRecords(project), ({ label }) => label).values()];
     const ambiguousRecords = groups
       .filter(isAmbiguous)
       .flat()

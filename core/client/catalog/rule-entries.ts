@@ -1,6 +1,5 @@
 /** Presents the rules in effect as entries, so that agents find them like any other entry. */
 
-import { groupBy } from '../../base/group-by';
 import { sha256Hex } from '../../machine/files/sha256';
 import { getTitle } from '../../model/entry/entry';
 import { getEntryKind } from '../../model/entry/entry-kind';
@@ -87,7 +86,7 @@ export async function loadRuleEntries(root: string, project: string): Promise<Ru
 
 /** Lists the rules in effect that the entries lack, because they were never shared or come from a Git source. */
 export function findUnlistedRules(entries: readonly FileEntry[], rules: RuleEntries): FileEntry[] {
-  const copiesByRuleId = groupBy(entries.filter(rules.isCopy), ({ id }) => getRuleEntryId(id));
+  const copiesByRuleId = Map.groupBy(entries.filter(rules.isCopy), ({ id }) => getRuleEntryId(id));
   // Rules from different projects can have the same name, and a Git source can have another name on the hub.
   const isListed = ({ id, origin, title }: FileEntry): boolean =>
     (copiesByRuleId.get(id) ?? []).some((copy) =>

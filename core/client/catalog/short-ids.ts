@@ -1,6 +1,5 @@
 /** Chooses what people call each entry of a list. Every such name must open that entry when it is typed. */
 
-import { groupBy } from '../../base/group-by';
 import { formatEntryName } from '../../model/entry/entry-name';
 import { getRuleKey } from '../../model/entry/rule-id';
 import type { RelatedEntry } from '../../model/entry/stage';
@@ -27,7 +26,7 @@ const isRecord = (entry: EntryView): boolean => entry.label !== undefined || isD
 /** Names the records in a piped list. If several have the same label, they get their number on the hub or their path. */
 function nameRecords(project: string, entries: readonly EntryView[]): ReadonlyMap<EntryView, string> {
   const records = entries.filter(isRecord);
-  const groups = [...groupBy(records, (entry) => getShortName(entry, project))];
+  const groups = [...Map.groupBy(records, (entry) => getShortName(entry, project))];
   return new Map(
     groups.flatMap(([name, group]) =>
       group.map(

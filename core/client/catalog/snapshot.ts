@@ -7,7 +7,6 @@
  * entry for one of the checkout's decision records. See `checkout-records.ts`.
  */
 
-import { groupBy } from '../../base/group-by';
 import { lazy } from '../../base/lazy';
 import type { EntryReader } from '../../machine/cache-db/entry-reader';
 import { type CacheView, type CachedEntry, selectAmbiguousIds } from '../../machine/cache-db/queries';
@@ -49,7 +48,7 @@ export interface Snapshot {
  */
 function dropForkCopies(entries: readonly ReceivedView[]): ReceivedView[] {
   const currentEntries = entries.filter(({ superseded_by }) => superseded_by === undefined);
-  const entriesById = groupBy(currentEntries, ({ id }) => id);
+  const entriesById = Map.groupBy(currentEntries, ({ id }) => id);
   const findFirstCopy = ({ id, content }: EntryView) =>
     entriesById.get(id)?.find((candidate) => candidate.content === content);
   return entries.filter(

@@ -6,7 +6,6 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { onHubError } from '../../base/errors';
-import { groupBy } from '../../base/group-by';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { sha256Hex } from '../../machine/files/sha256';
 import { listCommittedFiles, readFileVersions } from '../../machine/git/committed-files';
@@ -87,7 +86,7 @@ const getMaxCommits = (file: string): number =>
 async function listRecentVersions(root: string, fileOrFolder: string, refs: readonly string[], maxCount: number) {
   const versions = await listFileVersions(root, toRelativePath(root, fileOrFolder), [ALL_SIDES, ...refs]);
   const recentVersions = new Set(
-    [...groupBy(versions, ({ file }) => file).values()].flatMap((fileVersions) => fileVersions.slice(0, maxCount)),
+    [...Map.groupBy(versions, ({ file }) => file).values()].flatMap((fileVersions) => fileVersions.slice(0, maxCount)),
   );
   return versions.filter((version) => recentVersions.has(version));
 }

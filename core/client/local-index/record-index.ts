@@ -2,7 +2,6 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { groupBy } from '../../base/group-by';
 import type { DecisionRecord } from '../../documents/records/record';
 import type { Env } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
@@ -44,7 +43,7 @@ function toIndexedRecord(record: DecisionRecord, root: string): IndexedRecord {
 
 /** @param known has the terms of the records that haven't changed */
 function toIndexData(records: readonly IndexedRecord[], stamp: string, known: IndexData | undefined): IndexData {
-  const files = [...groupBy(records, ({ file }) => file)].map(([file, entries]): IndexedFile => ({
+  const files = [...Map.groupBy(records, ({ file }) => file)].map(([file, entries]): IndexedFile => ({
     file,
     type: 'decision',
     stamp,

@@ -3,7 +3,6 @@
  * `import-entries.ts` calls this before it writes their entries.
  */
 
-import { groupBy } from '../../base/group-by';
 import type { InputFromSource, ImportNotice } from '../../integrations/import/convert-sources';
 import { type LinkedInput, linkReplacements } from '../../integrations/import/link-replacements';
 import { listContentVariants } from '../../integrations/import/match-entries';
@@ -25,7 +24,7 @@ function addLinkedSources(sources: Set<string>, inputs: readonly LinkedInput[]):
   const links = inputs.flatMap(({ source, linkedSources = [] }) =>
     linkedSources.flatMap((other) => [[source, other] as const, [other, source] as const]),
   );
-  const linksBySource = groupBy(links, ([source]) => source);
+  const linksBySource = Map.groupBy(links, ([source]) => source);
   // Iterating over a set also visits what is added to it.
   for (const source of sources) for (const [, other] of linksBySource.get(source) ?? []) sources.add(other);
   return sources;

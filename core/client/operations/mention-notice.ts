@@ -1,7 +1,6 @@
 /** Finds the users that a text can mention, and tells its writer whom it does. */
 
 import { HubError, onHubError } from '../../base/errors';
-import { groupBy } from '../../base/group-by';
 import { selectRecentClients } from '../../machine/cache-db/client-queries';
 import { type EntryName, type EntryType, getPersonName } from '../../model/entry/entry';
 import {
@@ -64,7 +63,7 @@ export async function describeMentions(
 ): Promise<MentionNotice> {
   const checked: CheckedMentions[] = [];
   // Read limits name only projects and types, so one request covers all such texts.
-  for (const group of groupBy(texts, ({ origin, type }) => `${origin}/${type}`).values()) {
+  for (const group of Map.groupBy(texts, ({ origin, type }) => `${origin}/${type}`).values()) {
     const mentions = new Set(group.flatMap(({ content }) => listMentions(content)));
     const [first] = group;
     if (first === undefined || mentions.size === 0) continue;

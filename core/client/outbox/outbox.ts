@@ -13,7 +13,6 @@ import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { ERROR_CODE_INFO, type ErrorCode, HubError } from '../../base/errors';
-import { groupBy } from '../../base/group-by';
 import { MAX_OUTBOX_BYTES, MAX_OUTBOX_ENTRIES } from '../../base/limits';
 import { shellQuote } from '../../base/shell-quote';
 import { pluralize } from '../../base/units';
@@ -226,7 +225,7 @@ export class Outbox {
     const unsentEntries = await this.listUnsent();
     const unsentById = new Map(unsentEntries.map((entry) => [entry.id, entry]));
     const pendingById = new Map(contents.pendingById);
-    const tombstonesByReplacement = new Map(groupBy(contents.replacedVersions, ({ replacement }) => replacement));
+    const tombstonesByReplacement = Map.groupBy(contents.replacedVersions, ({ replacement }) => replacement);
 
     const salts = await readSalts(this.folder);
     const queuedEntries: PublishedEntry[] = [];

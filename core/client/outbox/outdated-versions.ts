@@ -7,7 +7,6 @@
  */
 
 import { HubError, onHubError } from '../../base/errors';
-import { groupBy } from '../../base/group-by';
 import { MAX_SYNC_IDS } from '../../base/limits';
 import { DAY_MS } from '../../base/units';
 import { sha256Hex } from '../../machine/files/sha256';
@@ -134,7 +133,7 @@ export class OutdatedVersions {
     await this.catchUp(replacedIds, undefined).catch(onHubError(() => undefined, 'forbidden'));
 
     const salts = await readSalts(outbox.folder);
-    const replacedById = groupBy(replacedVersions, ({ replacement }) => replacement);
+    const replacedById = Map.groupBy(replacedVersions, ({ replacement }) => replacement);
     for (const edit of pendingEntries) {
       const original = this.findNewestOnHub(replacedById.get(edit.id) ?? []);
       if (original === undefined) continue;

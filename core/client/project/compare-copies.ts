@@ -7,7 +7,6 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { groupBy } from '../../base/group-by';
 import { convertSources, parseSource } from '../../integrations/import/convert-sources';
 import { linkReplacements } from '../../integrations/import/link-replacements';
 import { sha256 } from '../../machine/files/sha256';
@@ -39,7 +38,7 @@ export function compareWithSources(
     { now: formatLocalDate(new Date()), commitDates: new Map(), sha256 },
   );
   const allRecords = sources.flatMap(({ records }) => records);
-  const inputsBySource = groupBy(keepUnchangedCopies(inputs, allRecords), ({ source }) => source);
+  const inputsBySource = Map.groupBy(keepUnchangedCopies(inputs, allRecords), ({ source }) => source);
 
   // An unchanged ADR is also outdated if an ADR that was never imported replaces it.
   const replacingFiles = new Map<string, string | undefined>();

@@ -1,6 +1,5 @@
 /** Finds entries that have the same ID, which happens when an entry or its file is copied as a template. */
 
-import { groupBy } from '../../base/group-by';
 import { isDerivedId } from '../../model/context-files/model';
 
 interface Occurrence {
@@ -10,7 +9,7 @@ interface Occurrence {
 
 /** @returns the entries for each ID that occurs more than once */
 export function findDuplicateIds<E extends Occurrence>(entries: readonly E[]): readonly (readonly E[])[] {
-  return [...groupBy(entries, ({ id }) => id).values()].filter((group) => group.length > 1);
+  return [...Map.groupBy(entries, ({ id }) => id).values()].filter((group) => group.length > 1);
 }
 
 const MAX_LISTED_FILES = 3;

@@ -7,7 +7,6 @@
  */
 
 import path from 'node:path';
-import { groupBy } from '../../base/group-by';
 import { isString, objectOf, optional } from '../../base/shape';
 import { tryParseJson } from '../../base/try-parse-json';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
@@ -124,7 +123,7 @@ export async function writeImportHistory(
   );
   // Each source's hash has a line of its own after its records, so that a change to the source doesn't touch the
   // records of unchanged entries, which Git would then have to merge.
-  const text = [...groupBy(sortedRecords, ({ source }) => source)]
+  const text = [...Map.groupBy(sortedRecords, ({ source }) => source)]
     .flatMap(([source, records]) => [
       ...records.map((record) => `${JSON.stringify(record)}\n`),
       sourceLines.get(source),

@@ -7,7 +7,6 @@ import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { decodeTextFile } from '../../base/decode';
 import { onHubError } from '../../base/errors';
-import { groupBy } from '../../base/group-by';
 import { tryParseJson } from '../../base/try-parse-json';
 import { readRegularFile } from '../../machine/files/regular-file';
 import { formatSourceLine, type ImportRecord, parseImportHistory, readImportHistoryText } from './import-history';
@@ -62,12 +61,12 @@ export async function findStaleCopies(paths: ProjectPaths, ids: readonly string[
 
   const historyText = await readImportHistoryText(paths).catch(onHubError(() => ''));
   const allRecords = ids.map((id) => findImportRecord(historyText, id)).filter((record) => record !== undefined);
-  for (const [folder, folderRecords] of groupBy(allRecords, ({ source }) => path.posix.dirname(source))) {
+  for (const [folder, folderRecords] of Map.groupBy(allRecords, ({ source }) => path.posix.dirname(source))) {
     const isInProject = !folder.startsWith('..');
     const newTexts = isInProject ? await readNewAdrs(paths.root, folder, historyText) : new Map<string, string>();
 
     const sources = [];
-    for (const [source, records] of groupBy(folderRecords, (record) => record.source)) {
+    for (const [source, records] of Map.groupBy(folderRecords, (record) => record.source)) {
       // A deleted source usually means that the team has switched to `.context`.
       const text = await readImportSource(paths.root, source);
       if (text === undefined) continue;

@@ -1,6 +1,5 @@
 /** Recognizes the copies that an earlier import made of the same text. */
 
-import { groupBy } from '../../base/group-by';
 import type { InputFromSource } from '../../integrations/import/convert-sources';
 import { listContentVariants } from '../../integrations/import/match-entries';
 import { hashUnformatted, type ImportRecord, matchesImportRecord } from './import-history';
@@ -15,11 +14,11 @@ export function keepUnchangedCopies(
   inputs: readonly InputFromSource[],
   records: readonly ImportRecord[],
 ): readonly InputFromSource[] {
-  const recordsBySource = groupBy(records, ({ source }) => source);
+  const recordsBySource = Map.groupBy(records, ({ source }) => source);
   return inputs.flatMap((sourceInput) => {
     const { source, earlierCopies = [] } = sourceInput;
     const ownRecords = recordsBySource.get(source) ?? [];
-    const recordsById = groupBy(ownRecords, ({ id }) => id);
+    const recordsById = Map.groupBy(ownRecords, ({ id }) => id);
     // The entries of a file that was split stay apart, because none of them is the whole record.
     const wasImported = (copy: InputFromSource): boolean =>
       copy.key === '' ? ownRecords.some((record) => isSameText(record, copy)) : recordsById.has(copy.input.id);

@@ -5,7 +5,6 @@
 
 import path from 'node:path';
 import { HubError, onHubError } from '../../base/errors';
-import { groupBy } from '../../base/group-by';
 import { type ChangedFile, readChangedLines, type DiffLine } from '../../machine/git/changed-lines';
 import { findMatchingLines } from '../../machine/git/grep';
 import { findRepositoryRoot } from '../../machine/git/repository';
@@ -99,7 +98,7 @@ async function findCitationLinks(links: CodeLinks, root: string, files: ChangedF
       ? readLines(root, file).map((text, index): DiffLine => ({ sign: '+', text, line: index + 1 }))
       : change.lines;
 
-    for (const [sign, signedLines] of groupBy(lines, (line) => line.sign)) {
+    for (const [sign, signedLines] of Map.groupBy(lines, (line) => line.sign)) {
       const citedLinks = await findCitedInLines(links, file, signedLines, lines, files);
       for (const link of citedLinks) if (link.entry.stage === 'current') changeLinks.push(link);
       for (const link of keepObsoleteCitations(citedLinks)) {
@@ -162,7 +161,7 @@ export async function findObsoleteCitations(catalog: Catalog, links: CodeLinks):
 
   const allLines = result?.lines ?? [];
   const obsoleteLinks: ChangeLink[][] = [];
-  for (const [file, lines] of groupBy(allLines, (line) => line.file))
+  for (const [file, lines] of Map.groupBy(allLines, (line) => line.file))
     if (isCode(file)) obsoleteLinks.push(keepObsoleteCitations(await findCitedInLines(links, file, lines, lines)));
   return groupByEntry(obsoleteLinks.flat());
 }

@@ -2,7 +2,6 @@
 
 import path from 'node:path';
 import { onHubError } from '../../base/errors';
-import { groupBy } from '../../base/group-by';
 import { lazy } from '../../base/lazy';
 import { getParent } from '../../base/parent-folder';
 import { isImportable } from '../../documents/records/formats/source-locations';
@@ -89,7 +88,7 @@ export function createLinkReporter(root: string, files: readonly string[]): (lin
   const getWords = (file: string): string => toNameWords(getName(file).replace(/^\D*[\d-]+/, ''));
   const getDigits = (file: string): string | undefined => /^\D*\d[\d-]*\d/.exec(getName(file))?.[0];
   const listIndexes = lazy(() =>
-    [getWords, getDigits].map((getPart) => ({ getPart, filesByPart: groupBy(files, getPart) })),
+    [getWords, getDigits].map((getPart) => ({ getPart, filesByPart: Map.groupBy(files, getPart) })),
   );
   return ({ file, line, target }) => {
     const matches = listIndexes().map(({ getPart, filesByPart }) =>

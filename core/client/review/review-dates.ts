@@ -1,7 +1,6 @@
 /** Determines when each local entry was written or last confirmed, from its text and from Git. */
 
 import { onHubError } from '../../base/errors';
-import { groupBy } from '../../base/group-by';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { type CommittedLine, readCommittedLines } from '../../machine/git/blame';
 import { listFileVersions } from '../../machine/git/file-history';
@@ -53,7 +52,7 @@ export async function readReviewDates(
   const listVersions = (folder: string) =>
     ignoreGitError(listFileVersions(paths.root, toRelativePath(paths.root, folder)));
   const versions = (await Promise.all(folders.map(listVersions))).flat();
-  const versionsByFile = groupBy(versions, ({ file }) => file);
+  const versionsByFile = Map.groupBy(versions, ({ file }) => file);
 
   const getCommits = (entry: EntryView, isConfirmed: boolean) => {
     if (!isInMainFile(entry)) {

@@ -1,7 +1,6 @@
 /** Tells the entries that a change adds or edits from those that it leaves alone. */
 
 import { onHubError } from '../../base/errors';
-import { groupBy } from '../../base/group-by';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { showCommittedFile } from '../../machine/git/committed-files';
 import { parseContext } from '../../model/context-files/parse';
@@ -19,7 +18,7 @@ export async function keepUnchangedEntries(
 ): Promise<EntryView[]> {
   const changedEntries = new Set(entries.filter(({ isRecord, path = '' }) => isRecord === true && isChanged(path)));
   const localEntries = entries.filter(({ source, isRecord }) => source === 'local' && isRecord !== true);
-  for (const [file, fileEntries] of groupBy(localEntries, (entry) => toRelativePath(root, entry.file))) {
+  for (const [file, fileEntries] of Map.groupBy(localEntries, (entry) => toRelativePath(root, entry.file))) {
     const type = fileEntries[0]?.type;
     if (type === undefined || !isChanged(file)) continue;
     const baseText = await showCommittedFile(root, base, file).catch(onHubError(() => ''));

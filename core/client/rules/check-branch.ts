@@ -6,7 +6,6 @@
  * branch may have added that migration itself. A "notice" is a finding that doesn't fail the check.
  */
 
-import { groupBy } from '../../base/group-by';
 import type { ChangedFile } from '../../machine/git/changes';
 import { checkText } from '../../rules/check';
 import type { PathChange } from '../../rules/checks/change-check';
@@ -60,7 +59,7 @@ function toPathChanges({ path, status, previousVersions, isEdited, isModeOnly }:
 
 function listPathChanges(files: readonly ChangedFile[]): PathChange[] {
   const pathChanges: PathChange[] = [];
-  for (const [path, changes] of groupBy(files.flatMap(toPathChanges), (change) => change.path)) {
+  for (const [path, changes] of Map.groupBy(files.flatMap(toPathChanges), (change) => change.path)) {
     // If a file is rewritten while its project moves, Git sees a deletion and an addition. The project sees an edit.
     const hasMixedTypes = new Set(changes.map(({ type }) => type)).size > 1;
     if (hasMixedTypes) pathChanges.push({ path, type: 'edit' });

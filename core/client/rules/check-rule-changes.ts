@@ -8,7 +8,6 @@
 
 import fs from 'node:fs';
 import { decodeTextFile } from '../../base/decode';
-import { groupBy } from '../../base/group-by';
 import { sha256Hex } from '../../machine/files/sha256';
 import { explainPartialClone } from '../../machine/git/baselines';
 import { MAX_FOLLOWED_FILE_BYTES } from '../../rules/base/limits';
@@ -130,9 +129,9 @@ function attachHiddenViolations(
       return { id, kind: 'narrowed', file, line, message: `Keeps ${id} from reporting what it did before` };
     });
 
-  const violationsByRule = groupBy(violations, ({ rule }) => rule.id);
-  const commitViolationsByRule = groupBy(commitViolations, ({ rule }) => rule.id);
-  return [...groupBy([...weakenings, ...unexplainedWeakenings], ({ id }) => id)].flatMap(([id, group]) =>
+  const violationsByRule = Map.groupBy(violations, ({ rule }) => rule.id);
+  const commitViolationsByRule = Map.groupBy(commitViolations, ({ rule }) => rule.id);
+  return [...Map.groupBy([...weakenings, ...unexplainedWeakenings], ({ id }) => id)].flatMap(([id, group]) =>
     group.map((weakening, index) => ({
       ...weakening,
       hiddenViolations: index === 0 ? (violationsByRule.get(id) ?? []) : [],

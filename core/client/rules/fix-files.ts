@@ -3,7 +3,6 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
-import { groupBy } from '../../base/group-by';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { withFileErrors } from '../../machine/files/file-errors';
 import { toRelativePath } from '../../machine/files/relative-path';
@@ -60,14 +59,14 @@ export async function fixFiles(
   const skipFile = (file: string, reason: string): void =>
     void unfixedFiles.push({ file: toRelativePath(scope.root, file), reason });
 
-  const violationsByFile = groupBy(violations, ({ file }) => path.join(scope.root, file));
+  const violationsByFile = Map.groupBy(violations, ({ file }) => path.join(scope.root, file));
   const files = [...violationsByFile.keys()].filter((file) => {
     const isLinked = fs.existsSync(file) && isBehindLink(file);
     if (isLinked) skipFile(file, 'Its path leads through a symbolic link.');
     return !isLinked;
   });
   // A project that isn't in Git can contain several repositories.
-  for (const [repository, repositoryFiles] of groupBy(files, (file) => findRepositoryRoot(path.dirname(file)))) {
+  for (const [repository, repositoryFiles] of Map.groupBy(files, (file) => findRepositoryRoot(path.dirname(file)))) {
     if (scope.selection.repository !== undefined && repository !== scope.selection.repository) {
       for (const file of repositoryFiles) skipFile(file, 'It belongs to another repository.');
       continue;

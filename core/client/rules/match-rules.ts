@@ -1,6 +1,5 @@
 /** Matches files against the rules' globs. With many files and rules, that is a large part of a check's time. */
 
-import { groupBy } from '../../base/group-by';
 import type { ChangedFile } from '../../machine/git/changes';
 import { hasChecks, type Rule } from '../../rules/formats/model';
 import { getRulesForPath } from '../../rules/rule-set';
@@ -56,7 +55,7 @@ export function groupFilesByRule(
   isIncluded: (rule: Rule) => boolean = () => true,
 ): Map<Rule, string[]> {
   const pairs = files.flatMap(({ path, rules }) => rules.filter(isIncluded).map((rule) => ({ rule, path })));
-  const groups = [...groupBy(pairs, ({ rule }) => rule)];
+  const groups = [...Map.groupBy(pairs, ({ rule }) => rule)];
   return new Map(groups.map(([rule, group]) => [rule, group.map(({ path }) => path)]));
 }
 

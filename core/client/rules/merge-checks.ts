@@ -3,7 +3,6 @@
  * paths relative to another folder, and has nothing to do with `git rebase`.
  */
 
-import { groupBy } from '../../base/group-by';
 import type { RuleIgnore } from '../../rules/check';
 import { compareLocations, type FileViolation } from '../../rules/evaluate-change';
 import type { Rule } from '../../rules/formats/model';
@@ -47,11 +46,11 @@ export const rebaseWeakenedRule = (weakenedRule: WeakenedRule, rebase: (file: st
 
 /** Keeps the first item for each key. */
 const uniqueBy = <T>(items: readonly T[], getKey: (item: T) => readonly unknown[]): T[] =>
-  [...groupBy(items, (item) => getKey(item).join('\0')).values()].flatMap((group) => group.slice(0, 1));
+  [...Map.groupBy(items, (item) => getKey(item).join('\0')).values()].flatMap((group) => group.slice(0, 1));
 
 /** Keeps one ignore for each key, and prefers a used one. An ignore is unused only if no project has a use for it. */
 function mergeIgnores<T extends Pick<RuleIgnore, 'state'>>(ignores: readonly T[], getKey: (item: T) => unknown[]): T[] {
-  return [...groupBy(ignores, (ignore) => getKey(ignore).join('\0')).values()].flatMap(
+  return [...Map.groupBy(ignores, (ignore) => getKey(ignore).join('\0')).values()].flatMap(
     (group) => group.find(({ state }) => state === 'used') ?? group.slice(0, 1),
   );
 }

@@ -4,7 +4,6 @@
  */
 
 import { onHubError } from '../../base/errors';
-import { groupBy } from '../../base/group-by';
 import { type LoggedCommit, readDeletingCommits } from '../../machine/git/commit-log';
 import { listTreeEntries } from '../../machine/git/committed-tree';
 import type { FileViolation } from '../../rules/evaluate-change';
@@ -57,7 +56,7 @@ export async function findPrematureViolations(
   // A commit's age is its index, so older commits have a higher one.
   const agedViolations = commits.flatMap((commit, age) => commit.violations.map((violation) => ({ violation, age })));
 
-  for (const [check, checkViolations] of groupBy(agedViolations, ({ violation }) => violation.check)) {
+  for (const [check, checkViolations] of Map.groupBy(agedViolations, ({ violation }) => violation.check)) {
     if (check.subject !== 'change' || check.isRequiredFile === undefined) continue;
     const { isRequiredFile } = check;
     const isRequired = (file: string): boolean => file.startsWith(prefix) && isRequiredFile(file.slice(prefix.length));

@@ -1,7 +1,6 @@
 /** Reads shared rules directly from the hub, regardless of the project's subscription or cache. */
 
 import { HubError } from '../../base/errors';
-import { groupBy } from '../../base/group-by';
 import { ENTRY_TYPES, type StoredEntry } from '../../model/entry/entry';
 import { isRuleVersion } from '../../model/entry/rule-id';
 import { canRead, toReadFilter } from '../../model/protocol/read-access';
@@ -64,8 +63,8 @@ export async function readRuleLogs(session: HubSession, project?: string): Promi
     for (const mark of batch.marks) if (mark.type === 'convention') marks.push(mark);
   }
 
-  const versionsByProject = groupBy(versions, ({ origin }) => origin);
-  const marksByProject = groupBy(marks, ({ origin }) => origin);
+  const versionsByProject = Map.groupBy(versions, ({ origin }) => origin);
+  const marksByProject = Map.groupBy(marks, ({ origin }) => origin);
   return (project === undefined ? [...versionsByProject.keys()].sort() : [project]).map((name) => {
     const withheldVersions = findWithheldVersions(marksByProject.get(name) ?? []);
     return {

@@ -2,7 +2,6 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { groupBy } from '../../base/group-by';
 import type { FileViolation } from '../../rules/evaluate-change';
 import { getFileChecks, hasChecks, hasPatterns, type Rule, type RuleProblem } from '../../rules/formats/model';
 import type { SkipCounts } from '../../rules/patterns/skip';
@@ -81,7 +80,7 @@ export async function tryRules(
     : { commits: [], gaps: [] };
 
   const filesByRule = groupFilesByRule(matchedFiles);
-  const matchesByRule = groupBy(currentCheck.violations, ({ rule }) => rule.id);
+  const matchesByRule = Map.groupBy(currentCheck.violations, ({ rule }) => rule.id);
   const trials = rules.set.rules.map((rule): RuleTrial => {
     const files = filesByRule.get(rule) ?? [];
     const flaggedCommits = selectFlaggedCommits(rule, history.commits);

@@ -65,8 +65,7 @@ const formatPage = ([heading, text]: readonly [string, string]): string =>
  */
 async function listenForRedirect(registeredUri: string, state: string): Promise<RedirectListener> {
   const uri = new URL(registeredUri);
-  let onRedirect: (url: URL) => void = () => undefined;
-  const redirectPromise = new Promise<URL>((resolve) => (onRedirect = resolve));
+  const { promise: redirectPromise, resolve: onRedirect } = Promise.withResolvers<URL>();
   const acceptRedirect = (text: string): boolean => {
     // A pasted address may be wrapped over several lines, or have quotes or angle brackets around it.
     // The query is the text after `?`, up to the fragment or a closing quote or bracket.

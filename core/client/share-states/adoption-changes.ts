@@ -9,7 +9,6 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { onHubError } from '../../base/errors';
-import { groupBy } from '../../base/group-by';
 import { sha256Hex } from '../../machine/files/sha256';
 import { isOnDefaultBranch } from '../../machine/git/default-branch';
 import { readLastCommit } from '../../machine/git/file-history';
@@ -99,7 +98,7 @@ function listDifferences(
   log: ProjectLog,
   { isRepository, salts }: AdoptionReporter,
 ): Difference[] {
-  const chains = groupBy(log.adoptions, (version) => getAdoptionKey(version) ?? '');
+  const chains = Map.groupBy(log.adoptions, (version) => getAdoptionKey(version) ?? '');
   const withheldIds = [...log.withheldVersions.keys()];
 
   const differences: Difference[] = [];

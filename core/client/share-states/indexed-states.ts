@@ -3,7 +3,6 @@
  * the text of their newest shared version. The local index shows that, so their text isn't read or compared.
  */
 
-import { groupBy } from '../../base/group-by';
 import { ENTRY_TYPES } from '../../model/entry/entry-types';
 import { type IndexedEntry, toFileEntry } from '../local-index/indexed-entry';
 import { isSettled } from '../local-index/indexed-versions';
@@ -28,7 +27,7 @@ export async function readShareStates(
   indexedEntries: readonly IndexedEntry[],
 ): Promise<ShareStates> {
   const versions = await readVersions(folder);
-  const copiesById = groupBy(indexedEntries, ({ id }) => id);
+  const copiesById = Map.groupBy(indexedEntries, ({ id }) => id);
 
   const settledEntries: SettledEntry[] = [];
   const otherEntries: IndexedEntry[] = [];

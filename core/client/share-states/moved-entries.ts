@@ -8,7 +8,6 @@ import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { getLineNumberAt } from '../../base/blocks';
 import { HubError } from '../../base/errors';
-import { groupBy } from '../../base/group-by';
 import { rethrowFileError } from '../../machine/files/file-errors';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { findFilesWithText } from '../../machine/git/grep';
@@ -44,7 +43,7 @@ async function findFilesContaining(root: string, texts: readonly string[]): Prom
 /** Finds the entries that a file in `.context` still has, in a place that the parser skips. */
 function describeSkipped<E extends MissingEntry>(name: string, text: string, missingEntries: readonly E[]) {
   const messages = new Map<E, string>();
-  for (const [type, entriesOfType] of groupBy(missingEntries, (entry) => entry.type)) {
+  for (const [type, entriesOfType] of Map.groupBy(missingEntries, (entry) => entry.type)) {
     const { document, outline } = parseText(type, text);
     const entriesByTitle = new Map(entriesOfType.map((entry) => [entry.title, entry]));
     for (const { title, span, message } of findSkippedEntries(document, text, outline)) {

@@ -1,6 +1,5 @@
 /** Keeps a project's guides within the limits on their number and size, for `find-guides.ts`. */
 
-import { groupBy } from '../../base/group-by';
 import { MAX_GUIDE_BYTES, MAX_GUIDES, MAX_TOTAL_GUIDE_BYTES } from './limits';
 
 /** Folders below this depth aren't interleaved, which bounds the work for an absurdly long path. */
@@ -12,7 +11,7 @@ const MAX_DEPTH = 8;
  */
 export function interleaveFolders(paths: readonly string[], depth = 0): readonly string[] {
   const getFolderAtDepth = (path: string): string => path.split('/', depth + 2).slice(0, -1)[depth] ?? '';
-  const queues = [...groupBy(paths, getFolderAtDepth)].map(([folder, pages]) =>
+  const queues = [...Map.groupBy(paths, getFolderAtDepth)].map(([folder, pages]) =>
     folder === '' || depth === MAX_DEPTH ? pages : interleaveFolders(pages, depth + 1),
   );
   const turns = queues.flatMap((queue) => queue.map((path, turn) => ({ path, turn })));

@@ -1,6 +1,5 @@
 /** Finds and names the folders that a reader sees above a guide. A folder's path ends with a slash. */
 
-import { groupBy } from '../../base/group-by';
 import { isIndexPage } from '../../base/index-page';
 import { capitalize } from '../../model/fields/labels';
 
@@ -16,7 +15,7 @@ export const groupBySubfolder = <P extends Page>(
   pages: readonly P[],
   folder: string,
 ): ReadonlyMap<string, readonly P[]> =>
-  groupBy(pages, ({ path }) => /^[^/]*\//.exec(path.slice(folder.length))?.[0] ?? '');
+  Map.groupBy(pages, ({ path }) => /^[^/]*\//.exec(path.slice(folder.length))?.[0] ?? '');
 
 /**
  * Finds the folder that only wraps a project's guides, such as `source/` or `src/content/docs/`. It has most of them,

@@ -1,7 +1,6 @@
 /** Arranges a project's guides by folder, for the web UI and the editor. */
 
 import { compareNaturally } from '../../base/compare-naturally';
-import { groupBy } from '../../base/group-by';
 import { isIndexPage } from '../../base/index-page';
 import { getParent } from '../../base/parent-folder';
 import { findWrapper, groupBySubfolder } from './guide-folders';
@@ -29,8 +28,8 @@ const getFolderName = ({ path }: TitledPage): string => path.split('/').at(-2) ?
 
 /** Chooses what tells guides with the same title apart: the folder's name, or else its path, or else the whole path. */
 function findHints<G extends TitledPage>(namesakes: readonly G[]): [G, string][] {
-  const byFolderName = groupBy(namesakes, getFolderName);
-  const byFolderPath = groupBy(namesakes, ({ path }) => getParent(path));
+  const byFolderName = Map.groupBy(namesakes, getFolderName);
+  const byFolderPath = Map.groupBy(namesakes, ({ path }) => getParent(path));
 
   return namesakes.map((guide) => {
     if (byFolderName.get(getFolderName(guide))?.length === 1) return [guide, getFolderName(guide)];
@@ -42,7 +41,7 @@ function findHints<G extends TitledPage>(namesakes: readonly G[]): [G, string][]
 
 /** Adds a hint in parentheses to each title that several guides have. */
 function withDistinctTitles<G extends TitledPage>(guides: readonly G[]): G[] {
-  const guidesByTitle = groupBy(guides, ({ title }) => title.toLowerCase());
+  const guidesByTitle = Map.groupBy(guides, ({ title }) => title.toLowerCase());
   const sharedTitles = [...guidesByTitle.values()].filter((namesakes) => namesakes.length > 1);
   const hints = new Map(sharedTitles.flatMap(findHints));
 

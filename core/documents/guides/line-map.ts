@@ -4,8 +4,6 @@
  * letters, so that the converters needn't track positions.
  */
 
-import { groupBy } from '../../base/group-by';
-
 /** Pairs such as `[10, 4]`: from the document's line 10 on, the file's line number is 4 higher. Lines count from 1. */
 export type LineMap = readonly (readonly [line: number, shift: number])[];
 
@@ -17,7 +15,7 @@ export const toLetters = (text: string): string => text.replaceAll(/[\0-/:-@[-`{
 
 function groupLines(lines: readonly string[]): ReadonlyMap<string, readonly number[]> {
   const prefixes = lines.map((line) => toLetters(line.slice(0, 4 * PREFIX_LENGTH)).slice(0, PREFIX_LENGTH));
-  return groupBy([...prefixes.keys()], (index) => prefixes[index] ?? '');
+  return Map.groupBy([...prefixes.keys()], (index) => prefixes[index] ?? '');
 }
 
 /**

@@ -8,7 +8,6 @@
 
 import { blankFencedCode } from '../../base/code-fence';
 import { decodeLeniently } from '../../base/decode';
-import { groupBy } from '../../base/group-by';
 import { looksEnglish } from '../../base/looks-english';
 import { getParent } from '../../base/parent-folder';
 import { toLf } from '../../model/context-files/fields';
@@ -94,7 +93,7 @@ export function readPageMarks(files: Iterable<readonly [string, Uint8Array]>): R
   const pages = Array.from(files, ([page, bytes]) => [page, readMarks(page, bytes)] as const);
   const marksByPage = new Map(pages);
   // A page keeps its `folderReason` only if enough of its siblings have one too.
-  for (const siblings of groupBy(pages, ([page]) => getParent(page)).values()) {
+  for (const siblings of Map.groupBy(pages, ([page]) => getParent(page)).values()) {
     const withReason = siblings.filter(([, { folderReason }]) => folderReason !== undefined);
     if (withReason.length >= MIN_FOLDER_PAGES && 2 * withReason.length > siblings.length) continue;
     for (const [page, marks] of withReason) marksByPage.set(page, { ...marks, folderReason: undefined });

@@ -1,6 +1,5 @@
 /** Sums up which pages are guides and which are left out, for `ctx doctor`, searches and mirrors. */
 
-import { groupBy } from '../../base/group-by';
 import { pluralize } from '../../base/units';
 import { toSingleLine } from '../../model/entry/untrusted-text';
 import { getReasonLabel, type Omission, type Reason } from './reasons';
@@ -37,7 +36,7 @@ const sumCounts = (groups: readonly { readonly count: number }[]): number =>
 
 /** Counts pages by top folder, largest first. */
 export function countByFolder(paths: readonly string[], depth = 1): readonly FolderCount[] {
-  const groups = groupBy(paths, (path) => path.split('/').slice(0, -1).slice(0, depth).join('/'));
+  const groups = Map.groupBy(paths, (path) => path.split('/').slice(0, -1).slice(0, depth).join('/'));
   const counts: FolderCount[] = [];
   for (const [folder, pages] of groups) {
     const isMain = pages.length >= Math.max(MIN_SPLIT_PAGES, MAIN_FOLDER_SHARE * paths.length);
@@ -52,8 +51,8 @@ export function countByFolder(paths: readonly string[], depth = 1): readonly Fol
 /** Counts the pages that were left out, by reason. Records aren't included, because they are searched too. */
 export function countOmissions(omissions: Iterable<Omission>): readonly OmissionCount[] {
   const leftOut = [...omissions].filter((omission) => omission.leftOut !== 'record');
-  const counts = [...groupBy(leftOut, (omission) => omission.leftOut)].map(([reason, pages]) => {
-    const places = [...groupBy(pages, ({ place }) => place)].sort(([, a], [, b]) => b.length - a.length);
+  const counts = [...Map.groupBy(leftOut, (omission) => omission.leftOut)].map(([reason, pages]) => {
+    const places = [...Map.groupBy(pages, ({ place }) => place)].sort(([, a], [, b]) => b.length - a.length);
     const names = places.slice(0, MAX_PLACES).map(([place]) => place);
     return { reason, count: pages.length, places: names, placeCount: places.length };
   });

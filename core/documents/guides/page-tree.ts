@@ -6,7 +6,6 @@
  */
 
 import { compareNaturally } from '../../base/compare-naturally';
-import { groupBy } from '../../base/group-by';
 import { getParent } from '../../base/parent-folder';
 import { getName, listParents } from '../records/paths';
 import { hasDate, isIndexName, removeExtension, toWords } from './page-names';
@@ -52,7 +51,7 @@ export class PageTree {
   private readonly originals: ReadonlySet<string>;
 
   constructor(pages: readonly string[]) {
-    this.pagesByFolder = groupBy(pages, getParent);
+    this.pagesByFolder = Map.groupBy(pages, getParent);
     for (const page of pages) {
       for (const folder of listParents(page)) {
         const siblings = this.descendants.get(folder) ?? [];
@@ -60,7 +59,7 @@ export class PageTree {
         this.descendants.set(folder, siblings);
       }
     }
-    this.subfolders = groupBy([...this.descendants.keys()], getParent);
+    this.subfolders = Map.groupBy([...this.descendants.keys()], getParent);
     this.originals = new Set(pages.map((page) => page.replace(ENGLISH, '')));
   }
 

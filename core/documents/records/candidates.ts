@@ -9,7 +9,6 @@
  *       0004-queue/benchmark.md     an attachment
  */
 
-import { groupBy } from '../../base/group-by';
 import { getParent } from '../../base/parent-folder';
 import { isImportable, SAMPLE_FOLDER } from './formats/source-locations';
 import { getNameNumber } from './number';
@@ -87,7 +86,7 @@ class CandidateFinder {
     documents: readonly string[],
     private readonly namedPaths: ReadonlySet<string>,
   ) {
-    this.filesByFolder = groupBy(documents, getParent);
+    this.filesByFolder = Map.groupBy(documents, getParent);
     this.numberedFiles = new Set(documents.map((file) => toNumberKey(file)));
     for (const [folder, files] of this.filesByFolder)
       if (!namedPaths.has(folder)) this.mainFiles.set(folder, findMainFile(folder, files));

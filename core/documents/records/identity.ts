@@ -3,7 +3,6 @@
  * imported copy. That entry must be found even after the file was renamed or retitled, or it would be duplicated.
  */
 
-import { groupBy } from '../../base/group-by';
 import { deriveId } from '../../model/context-files/model';
 import { toPlainTitle } from '../../model/entry/untrusted-text';
 import type { Sha256 } from '../../model/protocol/log-line';
@@ -61,7 +60,7 @@ const getSlug = (path = ''): string | undefined => /\d[-_ ](\p{L}[^/]*)\.\w+$/u.
  * 5. for an entry whose file is gone, the same title, or for a draft the same file name or summary.
  */
 function listEvidence(allRecords: readonly RecordName[], sha256: Sha256): readonly Evidence[] {
-  const recordsByPath = groupBy(allRecords, ({ path }) => path);
+  const recordsByPath = Map.groupBy(allRecords, ({ path }) => path);
   const byPaths = (getPaths: (record: RecordName) => readonly string[]): Evidence[] => [
     {
       ofRecord: (record) => getPaths(record).flatMap((path) => inFile(path, toTextKeys(record.title))),
@@ -125,9 +124,9 @@ export function matchRecords<R extends RecordName, E extends KnownEntry>(
   for (const { ofRecord, ofEntry, isWeak = false } of listEvidence(allRecords, sha256)) {
     if (freeEntries.size === 0 || pairs.size === records.length) break;
     const keyedEntries = [...freeEntries].flatMap((entry) => ofEntry(entry).map((key) => ({ key, entry })));
-    const entriesByKey = groupBy(keyedEntries, ({ key }) => key);
+    const entriesByKey = Map.groupBy(keyedEntries, ({ key }) => key);
     const unpaired = records.filter((record) => !pairs.has(record));
-    const rivals = groupBy(isWeak ? unpaired : [], (record) => ofRecord(record).join('\n'));
+    const rivals = Map.groupBy(isWeak ? unpaired : [], (record) => ofRecord(record).join('\n'));
 
     for (const record of unpaired) {
       const keys = ofRecord(record);

@@ -6,7 +6,6 @@
  */
 
 import { getAt } from '../../base/get-at';
-import { groupBy } from '../../base/group-by';
 import { getParent } from '../../base/parent-folder';
 import { compareStrings } from '../../model/context-files/fields';
 import { capitalize } from '../../model/fields/labels';
@@ -62,7 +61,7 @@ function takeSample(candidates: readonly Candidate[]): readonly Candidate[] {
 
 /** Judges each folder, and loads the files of the accepted ones. A folder is returned as the list of its candidates. */
 async function selectFolders(candidates: readonly Candidate[], reader: FileReader) {
-  const folders = [...groupBy(candidates, ({ home }) => home).values()].map((files) => ({
+  const folders = [...Map.groupBy(candidates, ({ home }) => home).values()].map((files) => ({
     files,
     sample: takeSample(files),
   }));
@@ -127,7 +126,7 @@ type StyledFacts = RecordFacts & { readonly folderDateOrder: DateOrder };
 /** Chooses the series, such as `adr` or `rfc`, for the records in a folder that have only a bare number. */
 function chooseSeries(files: readonly ReadCandidate[], records: readonly RecordFacts[]): string {
   // First choice: a series that at least a third of the records name.
-  for (const [series, group] of groupBy(records, ({ number }) => number?.series ?? ''))
+  for (const [series, group] of Map.groupBy(records, ({ number }) => number?.series ?? ''))
     if (series !== '' && 3 * group.length >= records.length) return series;
 
   const folderSeries = getFolderSeries(`${files[0]?.home ?? ''}/`);
@@ -318,7 +317,7 @@ export async function readRecords(
   for (const file of listUnsupportedFiles(tree.paths, homes)) skipped.push(file);
 
   // Link the records that replace each other.
-  const filesByFolder = [...groupBy(selected, ({ home }) => home).values()];
+  const filesByFolder = [...Map.groupBy(selected, ({ home }) => home).values()];
   const statedFacts = filesByFolder.flatMap(applyFolderStyle).sort((a, b) => compareStrings(a.source, b.source));
   const undraftedFacts = statedFacts.map(archiveIfHistoric);
   const facts = undraftedFacts.map(proposeIfDraft);

@@ -6,7 +6,6 @@
  */
 
 import { blankFencedCode } from '../../base/code-fence';
-import { groupBy } from '../../base/group-by';
 import { isPlaceholder } from '../../model/context-files/fields';
 import { isPartialReplacement } from '../../model/fields/partial-replacement';
 import { LEAD_IN, LIMITING_WORDS } from '../../model/fields/replacement-limits';
@@ -174,18 +173,20 @@ function readClaims(
     (replaces !== undefined && (PART_OF.test(rest) || PART_NAMED_AFTER.test(rest) || ONLY_A_PART.test(remainder)));
 
   // A limit in parentheses concerns only the reference before it.
-  return [...groupBy(references, ({ remark = '' }) => isAllPartial || isLimit(remark))].map(([isPartial, group]) => ({
-    direction: replaces === undefined ? 'successor' : 'predecessor',
-    isPartial,
-    place: place === 'prose' && subject !== undefined ? 'metadata' : place,
-    field,
-    // A list that is only partly linked stays whole.
-    text:
-      group.length < references.length
-        ? ''
-        : links.rewrite(text.slice(Math.max(Math.min(index, listStart), label.length), listStart + end)),
-    references: group,
-  }));
+  return [...Map.groupBy(references, ({ remark = '' }) => isAllPartial || isLimit(remark))].map(
+    ([isPartial, group]) => ({
+      direction: replaces === undefined ? 'successor' : 'predecessor',
+      isPartial,
+      place: place === 'prose' && subject !== undefined ? 'metadata' : place,
+      field,
+      // A list that is only partly linked stays whole.
+      text:
+        group.length < references.length
+          ? ''
+          : links.rewrite(text.slice(Math.max(Math.min(index, listStart), label.length), listStart + end)),
+      references: group,
+    }),
+  );
 }
 
 /** Finds an item such as "The login parts of ADR 94" in a list of replaced records. */

@@ -5,7 +5,6 @@
  * have several series, and one series can span several "topics", which are subfolders such as `docs/adr/payments`.
  */
 
-import { groupBy } from '../../base/group-by';
 import { getParent } from '../../base/parent-folder';
 import { findHome, getFolderStatus, getName, isLogName, isSerialName } from './paths';
 
@@ -47,7 +46,7 @@ const getHome = (topic: string): string => findHome(topic)?.path ?? topic.split(
  */
 function findSeparateTopics(topics: ReadonlyMap<string, readonly NamedRecord[]>): ReadonlySet<string> {
   const runs = [...topics].map(([topic, records]) => ({ topic, numbers: [...new Set(records.map(getSerial))] }));
-  const uses = groupBy(
+  const uses = Map.groupBy(
     runs.flatMap(({ numbers }) => numbers),
     (value) => value,
   );
@@ -72,16 +71,16 @@ function findSeparateTopics(topics: ReadonlyMap<string, readonly NamedRecord[]>)
 /** Groups records by their label's prefix, then by their home, and then splits off the separately numbered topics. */
 export function listSeries<R extends NamedRecord>(records: readonly R[]): Series<R>[] {
   const getPlace = ({ path }: R): string => (isLogName(getName(path)) ? path : getTopic(path));
-  const byPrefix = groupBy(records, ({ label = '' }) => label.slice(0, label.lastIndexOf('-') + 1));
+  const byPrefix = Map.groupBy(records, ({ label = '' }) => label.slice(0, label.lastIndexOf('-') + 1));
 
   const series: Series<R>[] = [];
   for (const [prefix, group] of byPrefix) {
-    const topicsByHome = groupBy([...groupBy(group, getPlace)], ([topic]) => getHome(topic));
+    const topicsByHome = Map.groupBy([...Map.groupBy(group, getPlace)], ([topic]) => getHome(topic));
     for (const [home, topics] of topicsByHome) {
       const separate = findSeparateTopics(new Map(topics));
       /** Returns the topic if it has its own run of numbers, and undefined if it shares its home's. */
       const getRun = (topic: string): string | undefined => (topic !== home && separate.has(topic) ? topic : undefined);
-      for (const [run, members] of groupBy(topics, ([topic]) => getRun(topic))) {
+      for (const [run, members] of Map.groupBy(topics, ([topic]) => getRun(topic))) {
         series.push({
           home: run ?? home,
           prefix,

@@ -4,7 +4,6 @@
  * agent choose what to read.
  */
 
-import { groupBy } from '../../base/group-by';
 import { DAY_MS, pluralize } from '../../base/units';
 import { parseLabel } from '../../documents/records/number';
 import type { EntryType } from '../../model/entry/entry';
@@ -92,7 +91,7 @@ function selectNews({ receivedEntries, isFirst, nowMs }: SessionStart): Received
     // An agent may act on a title alone.
     return getStage(entry) === 'current' && (!isFirst || nowMs - Date.parse(news.at) <= MAX_NEWS_AGE_MS);
   });
-  return [...groupBy(newsEntries, ({ origin }) => origin).values()]
+  return [...Map.groupBy(newsEntries, ({ origin }) => origin).values()]
     .flatMap((entries) => entries.map((entry, round) => ({ entry, round })))
     .sort((a, b) => a.round - b.round || b.entry.sequence - a.entry.sequence)
     .map(({ entry }) => entry);

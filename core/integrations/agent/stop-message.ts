@@ -1,6 +1,5 @@
 /** Builds the message that sends an agent back to fix its rule violations. */
 
-import { groupBy } from '../../base/group-by';
 import { utf8Length } from '../../model/entry/entry';
 import { toSingleLine, wrapInFence } from '../../model/entry/untrusted-text';
 import { describeCommit } from '../../rules/checks/commit-check';
@@ -41,7 +40,7 @@ function formatViolation(violation: Violation): string {
 
 /** Lists violations by rule, errors first. */
 export function formatStopMessage(violations: readonly Violation[]): string {
-  const groups = [...groupBy(violations, ({ rule }) => rule)].sort(
+  const groups = [...Map.groupBy(violations, ({ rule }) => rule)].sort(
     ([a], [b]) => Number(b.severity === 'error') - Number(a.severity === 'error'),
   );
 

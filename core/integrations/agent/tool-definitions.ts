@@ -54,7 +54,7 @@ function describeUnknownArguments(input: unknown, acceptedNames: readonly string
 }
 
 /**
- * Builds a tool's input schema. Omits `$schema`, because VS Code 1.103 fetches the schema's URL and drops the tool if
+ * Builds a tool's input schema. Omits `$schema`, because a client may fetch the schema's URL, and drop the tool if
  * the request fails.
  */
 export function toInputSchema<Shape extends z.ZodRawShape>(

@@ -5,7 +5,6 @@
  * A "guideline" is one instruction from a file such as `AGENTS.md`. It becomes a convention.
  */
 
-import { groupBy } from '../../base/group-by';
 import { removeFormatting } from '../../model/context-files/formatting';
 import type { EntryInput } from '../../model/context-files/model';
 import { parseContext } from '../../model/context-files/parse';
@@ -122,7 +121,7 @@ export function matchInputs<E extends ExistingEntry>(
   };
 
   // 1. An entry with the same text stays as it is.
-  const entriesByText = groupBy(
+  const entriesByText = Map.groupBy(
     entries.flatMap((entry) => [...new Set(entry.contents)].map((content) => ({ entry, content }))),
     toExactText,
   );
@@ -141,7 +140,7 @@ export function matchInputs<E extends ExistingEntry>(
   }
 
   // 2. The same guideline under another heading is a copy, unless the heading of the original was changed.
-  const entriesByLooseText = groupBy(entries, toLooseText);
+  const entriesByLooseText = Map.groupBy(entries, toLooseText);
   for (const sourceInput of listUnmatchedInputs()) {
     const [entry] = entriesByLooseText.get(toLooseText(sourceInput)) ?? [];
     if (entry === undefined) continue;
@@ -159,12 +158,12 @@ export function matchInputs<E extends ExistingEntry>(
   }
 
   // 4. A guideline that resembles one that is gone from the same file was reworded.
-  const removedEntriesBySource = groupBy(
+  const removedEntriesBySource = Map.groupBy(
     entries.filter((entry) => !claimedEntries.has(entry)),
     ({ source }) => source,
   );
   const guidelineInputs = listUnmatchedInputs().filter(({ input }) => input.type === 'convention');
-  for (const [source, newInputs] of groupBy(guidelineInputs, (sourceInput) => sourceInput.source))
+  for (const [source, newInputs] of Map.groupBy(guidelineInputs, (sourceInput) => sourceInput.source))
     for (const [sourceInput, entry] of pairRewordings(newInputs, removedEntriesBySource.get(source) ?? []))
       replaceEntry(sourceInput, entry);
 

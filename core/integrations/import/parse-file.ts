@@ -1,6 +1,5 @@
 /** Detects an imported file's format from its name and content, and parses its entries. */
 
-import { groupBy } from '../../base/group-by';
 import { readContextEntries } from '../../documents/records/formats/context-entries';
 import { readDecisionChapter, readDecisionLog } from '../../documents/records/formats/decision-log';
 import {
@@ -44,7 +43,7 @@ import { readGuidelines } from './guidelines';
  * Gives the list items of a theme file their ID and text as ctx reads them, including comments and link definitions.
  */
 function restoreConventions(entries: readonly ParsedEntry[], text: string): readonly ParsedEntry[] {
-  const itemsByTitle = groupBy(parseContext('convention', text).entries, ({ title }) => title);
+  const itemsByTitle = Map.groupBy(parseContext('convention', text).entries, ({ title }) => title);
   return entries.map((entry) => {
     const [item, otherItem] = itemsByTitle.get(entry.title) ?? [];
     if (entry.type !== 'convention' || item === undefined || otherItem !== undefined) return entry;

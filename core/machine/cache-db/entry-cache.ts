@@ -11,7 +11,6 @@
  */
 
 import fs from 'node:fs';
-import { groupBy } from '../../base/group-by';
 import { changesFlag, entryKey, type StoredEntry, getTitle } from '../../model/entry/entry';
 import { getUtcTimestamp } from '../../model/entry/entry-time';
 import type { HeldFiles } from '../../model/entry/held-files';
@@ -189,7 +188,7 @@ function insertEntry(sql: Sqlite, receivedEntry: StoredEntry, options: IndexOpti
 /** Inserts entries, and then links each one's versions once, because linking rewrites all of the earlier versions. */
 function insertEntries(sql: Sqlite, entries: readonly StoredEntry[], options: IndexOptions): void {
   const insertedEntries = entries.filter((entry) => insertEntry(sql, entry, options));
-  for (const [origin, projectEntries] of groupBy(insertedEntries, (entry) => entry.origin)) {
+  for (const [origin, projectEntries] of Map.groupBy(insertedEntries, (entry) => entry.origin)) {
     const chains = buildVersionChains(projectEntries);
     // Stored versions may connect several chains. Starting with the latest one moves those versions only once.
     const orderedChains = new Set(projectEntries.toReversed().map(({ id }) => chains.get(id) ?? []));
@@ -333,7 +332,7 @@ function groupByVersion<N extends Pick<CachedNote, 'origin' | 'versionId' | 'seq
   lastSequence: number,
 ): ReadonlyMap<string, readonly N[]> {
   const includedNotes = (notes ?? []).filter(({ sequence }) => sequence <= lastSequence);
-  return groupBy(includedNotes, ({ origin, versionId }) => entryKey({ origin, id: versionId }));
+  return Map.groupBy(includedNotes, ({ origin, versionId }) => entryKey({ origin, id: versionId }));
 }
 
 type EntryPredicate = (entry: StoredEntry) => boolean;

@@ -4,7 +4,6 @@
  * marks on all versions into the entry's one flag.
  */
 
-import { groupBy } from '../../base/group-by';
 import { entryKey, type Flag, type StoredEntry } from '../../model/entry/entry';
 import { type FlagMark, resolveFlag } from '../../model/lifecycle/flags';
 import type { Version } from '../../model/lifecycle/lifecycle';
@@ -95,7 +94,10 @@ export function selectFlags(sql: Sqlite): EntryFlags {
   const isPremature = createPrematurityTest(new CachedVersions(sql));
 
   // A flag never moves to a version of another type, whose readers may not be allowed to read the flag.
-  for (const chain of groupBy(flaggedVersions, ({ head, entry }) => `${entry.origin} ${entry.type} ${head}`).values()) {
+  for (const chain of Map.groupBy(
+    flaggedVersions,
+    ({ head, entry }) => `${entry.origin} ${entry.type} ${head}`,
+  ).values()) {
     const versions = chain.map(({ entry }) => entry);
     const flag = resolveFlag(versions, selectMarks(sql, versions, storedFlags), isPremature);
     for (const key of versions.map(entryKey)) {

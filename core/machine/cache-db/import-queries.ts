@@ -4,7 +4,6 @@
  */
 
 import { getAt } from '../../base/get-at';
-import { groupBy } from '../../base/group-by';
 import { compareStrings } from '../../model/context-files/fields';
 import { ENTRY_TYPES, type StoredEntry } from '../../model/entry/entry';
 import { getImportKey } from '../../model/lifecycle/news';
@@ -116,7 +115,7 @@ function selectRevised(sql: Sqlite, scope: ImportScope): readonly SqlRow[] {
 export function selectBacklogs(sql: Sqlite, scope: ImportScope): Backlog[] {
   const rows = [...selectCounts(sql, scope), ...selectRevised(sql, scope)];
   rows.sort((a, b) => Number(b['last']) - Number(a['last']));
-  return [...groupBy(rows, ({ key }) => key).values()].map((group) => {
+  return [...Map.groupBy(rows, ({ key }) => key).values()].map((group) => {
     const { origin, client, last, received_at } = getAt(group, 0);
     return {
       origin: String(origin),

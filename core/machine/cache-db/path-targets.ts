@@ -2,7 +2,6 @@
  * Resolves the paths and links in an entry or a guide to the project's ADRs ("records"), its guides and its code host.
  */
 
-import { groupBy } from '../../base/group-by';
 import { lazy } from '../../base/lazy';
 import { tryParseJson } from '../../base/try-parse-json';
 import { type GuideName, NO_PAGES, type ProjectPages } from '../../documents/guides/guide';
@@ -90,7 +89,7 @@ function selectSources(sql: Sqlite, origin: string): ReadonlyMap<string, readonl
     const path = tryParseJson(`"${line}"`);
     return { sequence: Number(sequence), path: typeof path === 'string' ? path.trim() : '' };
   });
-  return groupBy(sources, ({ path }) => path);
+  return Map.groupBy(sources, ({ path }) => path);
 }
 
 /**

@@ -1,6 +1,5 @@
 /** Finds the cached entries that come from ADRs ("records"). Such an entry names its file in a `Source` field. */
 
-import { groupBy } from '../../base/group-by';
 import type { StoredEntry } from '../../model/entry/entry';
 import { parseFileVia } from '../../model/entry/file-via';
 import { SOURCE_MARKER } from '../../model/fields/markers';
@@ -21,7 +20,7 @@ export interface CachedChain {
 export function selectRecordChains(sql: Sqlite, origin: string): CachedChain[] {
   const earlierQuery =
     'select id, sequence, newest from entries where origin = ? and newest is not null order by sequence';
-  const earlierVersions = groupBy(sql.all(earlierQuery, origin), ({ newest }) => newest);
+  const earlierVersions = Map.groupBy(sql.all(earlierQuery, origin), ({ newest }) => newest);
   const query = `select ${CACHED_ENTRY_COLUMNS} from entries
     where origin = ? and ${NEWEST_DECISIONS} and instr(line, ?) order by sequence desc`;
   return sql.all(query, origin, SOURCE_MARKER).map((row) => {

@@ -108,7 +108,7 @@ export class ReplyQueries {
     yield* this.listCandidates(reader, range, mentioning);
   }
 
-  /** Selects replies, oldest first. They come as one JSON text, because WebAssembly's SQLite is slow to pass many rows. */
+  /** Selects replies, oldest first. They come as one JSON text, which is faster than passing many rows. */
   private select(condition: string, ...values: readonly SqlValue[]): Note[] {
     const query = `select json_group_array(json_array(sequence, client, at, text, format)) list from replies where ${condition}`;
     const rows = JSON.parse(String(this.sql.all(query, ...values)[0]?.['list'])) as ReplyRow[];

@@ -16,9 +16,9 @@ import { HubError } from '../../base/errors';
 import { SerialQueue } from '../../base/serial-queue';
 import { rethrowFileError, getErrno, toFileError, withFileErrors } from '../files/file-errors';
 import { withLock } from '../files/file-lock';
-import { loadInstalledFile } from '../files/installed-files';
+import { loadSqlite } from '../files/node-features';
 import { createPrivateDir, nowMs, PRIVATE_FILE_MODE } from '../files/platform';
-import { isReadOnlyError, type SqliteDriver, loadSqlite, openSqlite, type Sqlite } from './sqlite';
+import { isReadOnlyError, openSqlite, type Sqlite } from './sqlite';
 
 export interface Schema {
   /** Stored in the file. A file with a higher version is refused. */
@@ -36,15 +36,9 @@ export interface DatabaseOptions {
   readonly schema: Schema;
   /** Called after a corrupt file was deleted and replaced with an empty one. */
   readonly onCorrupt?: (() => void) | undefined;
-  readonly driver?: SqliteDriver | undefined;
 }
 
-/**
- * Whether an error came from SQLite. The two SQLite builds name their errors differently, and only one has numeric
- * codes.
- */
-const isSqliteError = (error: unknown): error is Error =>
-  error instanceof Error && (error.name === 'SQLite3Error' || getErrno(error) === 'ERR_SQLITE_ERROR');
+const isSqliteError = (error: unknown): error is Error => getErrno(error) === 'ERR_SQLITE_ERROR';
 
 const isCorruptionError = (error: unknown): boolean =>
   isSqliteError(error) && /malformed|not a database|unsupported file format/.test(error.message);
@@ -171,8 +165,9 @@ export class Database {
   }
 
   private withLock<T>(work: () => T): Promise<T> {
-    const { file, resourceName, driver } = this.options;
-    loadInstalledFile(() => loadSqlite(driver));
+    const { file, resourceName } = this.options;
+    // Fail before a lock or an empty file is created.
+    loadSqlite();
     const options = { resourceName, pauseMs: LOCK_POLL_MS, timeoutMs: LOCK_TIMEOUT_MS };
     return withLock(`${file}-lock`, options, () => Promise.resolve(work()));
   }
@@ -203,12 +198,12 @@ export class Database {
   }
 
   private withOpenFile<T>(isReadOnly: boolean, work: (sql: Sqlite) => T): T {
-    const { file, driver } = this.options;
+    const { file } = this.options;
     let sql: Sqlite | undefined;
     try {
       // Create the file ourselves, because SQLite would make it readable by other users.
       if (!isReadOnly) fs.closeSync(fs.openSync(file, 'a', PRIVATE_FILE_MODE));
-      sql = openSqlite(file, isReadOnly, driver);
+      sql = openSqlite(file, isReadOnly);
       return work(sql);
     } catch (error) {
       // `runTransaction` recovers from corruption by replacing the file.

@@ -1,7 +1,6 @@
 /** Finds in Git's history the images that were deleted while another of the same name stayed. */
 
 import path from 'node:path';
-import { groupBy } from '../../base/group-by';
 import { parseRawLog, RAW_LOG, type RawChange } from './raw-log';
 import { readGit } from './stream';
 
@@ -23,13 +22,13 @@ export class ImageHistory {
   static async read(repository: string, prefix: string): Promise<ImageHistory> {
     const args = [...RAW_LOG, '--first-parent', '-m', `--relative=${prefix}`, 'HEAD', '--', ...PATHSPECS];
     const changes = parseRawLog(await readGit(repository, args, { maxBytes: MAX_HISTORY_BYTES }));
-    return new ImageHistory(groupBy(changes, (change) => toNameKey(change.path)));
+    return new ImageHistory(Map.groupBy(changes, (change) => toNameKey(change.path)));
   }
 
   /** Lists the files of the same name, but with other content, that were deleted after this one got its content. */
   listDeletedNamesakes(file: string, blob: string): readonly string[] {
     const deleted: string[] = [];
-    const changesByCommit = groupBy(this.changesByName.get(toNameKey(file)) ?? [], ({ commit }) => commit);
+    const changesByCommit = Map.groupBy(this.changesByName.get(toNameKey(file)) ?? [], ({ commit }) => commit);
 
     // Go back through the commits, until the one that gave the file its content.
     let name = file;

@@ -7,7 +7,6 @@
 
 import { createLineCounter } from '../../base/blocks';
 import { HubError } from '../../base/errors';
-import { groupBy } from '../../base/group-by';
 import { checkContent, type EntryType } from '../entry/entry';
 import { getParsedTitle } from './entry-input';
 import { applySplices, closeEntry, insertEntries, detectLineEnding } from './insert';
@@ -307,7 +306,7 @@ export function addInputs(
   const filesByPath = new Map(files.map((parsedFile) => [parsedFile.file, parsedFile]));
   const changes: FileChange[] = [];
   const outcomes = new Map<CheckedInput, AddOutcome | undefined>();
-  for (const [file, fileInputs] of groupBy(checkedInputs, chooseFile)) {
+  for (const [file, fileInputs] of Map.groupBy(checkedInputs, chooseFile)) {
     const originalFile = filesByPath.get(file) ?? parseText(type, template);
     const { changedFile, outcomes: fileOutcomes } = addToFile(originalFile, fileInputs, { ...options, file });
     if (changedFile !== undefined) changes.push({ file, text: changedFile.text, parsed: changedFile });

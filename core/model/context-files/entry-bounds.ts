@@ -10,7 +10,6 @@
  */
 
 import { findLineSpans, type HeadingBlock, type MarkdownBlock } from '../../base/blocks';
-import { groupBy } from '../../base/group-by';
 import type { Span } from '../fields/fields';
 import { buildLabelPattern } from '../fields/labels';
 import { findLinkReferences, isFootnote, type LinkDefinition, type LinkReference } from './link-definitions';
@@ -298,7 +297,7 @@ export function findEntryBounds(
 
   const entrySpans = extents.map(({ span }) => span);
   // Group the references by the index of their entry.
-  const referencesByEntry = groupBy(
+  const referencesByEntry = Map.groupBy(
     references.filter(({ start }) => !isInside(start, definitions)),
     ({ start }) => (isInside(start, entrySpans) ? findFirstIndexFrom(entrySpans, start + 1) - 1 : OUTSIDE_ENTRIES),
   );

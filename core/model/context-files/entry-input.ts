@@ -8,7 +8,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { findLineSpans, scanBlocks } from '../../base/blocks';
 import { HubError } from '../../base/errors';
-import { groupBy } from '../../base/group-by';
 import { MAX_ID_LENGTH } from '../../base/limits';
 import { type EntryType, isEntryId, normalizeContent } from '../entry/entry';
 import { type UntrustedEntry, removeInvisible } from '../entry/untrusted-text';
@@ -83,7 +82,7 @@ export function parseContent(
 ): Pick<EntryInput, 'title' | 'fields'> & { readonly body: string | undefined } {
   const { title, body = '' } = splitContent(content);
   const bodyFields = readBodyFields(type, body);
-  const fields = [...groupBy(bodyFields, ({ name }) => toInputFieldName(name))].map(
+  const fields = [...Map.groupBy(bodyFields, ({ name }) => toInputFieldName(name))].map(
     ([name, group]) => [name, group.map(({ value }) => value).join('\n\n')] as const,
   );
   const introduction = body.slice(0, bodyFields[0]?.span.start).trimEnd();

@@ -9,7 +9,6 @@
 
 import { type MarkdownBlock, type HeadingBlock, type ItemBlock, getLineNumberAt } from '../../base/blocks';
 import { HubError } from '../../base/errors';
-import { groupBy } from '../../base/group-by';
 import type { EntryType } from '../entry/entry';
 import { compareNewestFirst } from '../entry/entry-time';
 import { getTypeInfo } from '../entry/entry-types';
@@ -131,7 +130,7 @@ function insertHeadingEntries(
   // Entries are sorted newest first. Among entries with the same date, the most recently added one comes first.
   const sortedInputs = inputs.toSorted((a, b) => compareNewestFirst(b, a)).reverse();
   let index = 0;
-  const inputsByNextHeading = groupBy(sortedInputs, (input) => {
+  const inputsByNextHeading = Map.groupBy(sortedInputs, (input) => {
     for (let nextEntry = entries[index]; nextEntry !== undefined; nextEntry = entries[++index]) {
       const existingEntry = {
         id: findHeadingEntryId(text, nextEntry, outline),
@@ -250,7 +249,7 @@ function insertSections(
 
 /** Inserts each convention or task at the end of its section, and creates the sections that are missing. */
 function insertBullets(text: string, type: EntryType, inputs: readonly EntryInput[], outline: Outline): Splice[] {
-  const inputsBySection = groupBy(inputs, ({ section = DEFAULT_SECTION }) => {
+  const inputsBySection = Map.groupBy(inputs, ({ section = DEFAULT_SECTION }) => {
     if (!isIndexSection(section)) return toTitleKey(section);
     throw new HubError('invalid', `"${section}" is the file's table of contents. Choose a different section.`);
   });

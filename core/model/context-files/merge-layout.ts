@@ -4,7 +4,6 @@
  * that one.
  */
 
-import { groupBy } from '../../base/group-by';
 import type { EntryType } from '../entry/entry';
 import { compareNewestFirst } from '../entry/entry-time';
 import { getOtherSide, type Match, type Matches, type Side, SIDES } from './merge-matches';
@@ -59,7 +58,7 @@ export class Layout {
     private readonly type: EntryType,
     private readonly matches: Matches,
   ) {
-    this.baseSections = groupBy(matches.files.base, (piece) => matches.getParent(piece));
+    this.baseSections = Map.groupBy(matches.files.base, (piece) => matches.getParent(piece));
     for (const side of SIDES) this.fillSlots(side);
   }
 

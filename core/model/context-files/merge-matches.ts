@@ -4,7 +4,6 @@
  * other side has changed it too, and only then does this module guess.
  */
 
-import { groupBy } from '../../base/group-by';
 import { removeFormatting } from './formatting';
 import { findReordered } from './merge-order';
 import type { Piece } from './merge-pieces';
@@ -118,7 +117,7 @@ export class Matches {
   private listReordered(side: Side, isLikelyUnmoved: (piece: Piece) => boolean): Piece[] {
     const getBaseIndex = (piece: Piece): number => this.get(piece).base?.index ?? 0;
     const keptPieces = this.files[side].filter((piece) => !this.isFiledBy(piece));
-    const sections = [...groupBy(keptPieces, ({ parent }) => parent).values()];
+    const sections = [...Map.groupBy(keptPieces, ({ parent }) => parent).values()];
     return sections.flatMap((pieces) => findReordered(pieces, getBaseIndex, isLikelyUnmoved));
   }
 
@@ -134,7 +133,7 @@ export class Matches {
 
   private linkByKey(source: 'base' | 'ours', side: Side, getKey: GetKey): void {
     const group = (pieces: readonly Piece[], file: readonly Piece[]) =>
-      groupBy(pieces, (piece) => {
+      Map.groupBy(pieces, (piece) => {
         const key = getKey(piece, file);
         return key === undefined ? undefined : `${piece.kind} ${key}`;
       });
@@ -170,7 +169,7 @@ export class Matches {
   private linkRenamedHeadings(side: Side): void {
     const removedHeadings = this.locateChangedHeadings('base', side);
     const addedHeadings = this.locateChangedHeadings(side, side);
-    const sections = groupBy(this.files.base, ({ parent }) => parent);
+    const sections = Map.groupBy(this.files.base, ({ parent }) => parent);
     for (const [heading, position] of removedHeadings) {
       const keptPieces = (sections.get(heading) ?? []).flatMap((piece) => this.get(piece)[side] ?? []);
       const newHeading = keptPieces[0]?.parent;

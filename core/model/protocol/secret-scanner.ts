@@ -4,7 +4,6 @@
  */
 
 import { HubError } from '../../base/errors';
-import { groupBy } from '../../base/group-by';
 import type { PublishedEntry } from '../entry/entry';
 import { removeAllInvisible } from '../entry/untrusted-text';
 import { LINK_SECRET } from './browser-sign-in';
@@ -398,7 +397,7 @@ export function formatLineNumbers(lines: readonly number[]): string {
 
 /** Lists every secret, so that a user who allows one has seen them all. For example, "a GitHub token on lines 3 and 7". */
 export const describeSecrets = (secrets: readonly FoundSecret[]): string =>
-  [...groupBy(secrets, ({ kind }) => kind)]
+  [...Map.groupBy(secrets, ({ kind }) => kind)]
     .map(([kind, group]) => `${kind} on ${formatLineNumbers(group.map(({ line }) => line))}`)
     .join(', and ');
 

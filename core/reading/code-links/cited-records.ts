@@ -4,7 +4,6 @@
  * citation.
  */
 
-import { groupBy } from '../../base/group-by';
 import { lazy } from '../../base/lazy';
 import { parseLabel } from '../../documents/records/number';
 import type { EntryView } from '../view/entry-view';
@@ -39,12 +38,12 @@ export class CitedRecords {
 
   constructor(entries: readonly EntryView[]) {
     const records = entries.filter(({ label, path }) => label !== undefined || path !== undefined);
-    this.recordsByNumber = groupBy(records, ({ label = '' }) => parseLabel(label)?.value);
+    this.recordsByNumber = Map.groupBy(records, ({ label = '' }) => parseLabel(label)?.value);
     // A path identifies a record only if its file has no other.
-    const singleRecordFiles = [...groupBy(records, ({ path }) => path).values()]
+    const singleRecordFiles = [...Map.groupBy(records, ({ path }) => path).values()]
       .map((inFile) => keepBest(inFile, rankPresence))
       .filter(({ length }) => length === 1);
-    this.recordsByName = groupBy(singleRecordFiles.flat(), ({ path = '' }) => toCitedName(path).name);
+    this.recordsByName = Map.groupBy(singleRecordFiles.flat(), ({ path = '' }) => toCitedName(path).name);
   }
 
   /**

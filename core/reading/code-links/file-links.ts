@@ -4,7 +4,6 @@
  */
 
 import { HubError } from '../../base/errors';
-import { groupBy } from '../../base/group-by';
 import { lazy } from '../../base/lazy';
 import { parseLabel } from '../../documents/records/number';
 import { findLinkedPaths } from '../../model/context-files/linked-paths';
@@ -61,7 +60,7 @@ const getRank = ({ kind, pending }: FileLink): number =>
 export function groupByEntry<L extends FileLink>(links: readonly L[]): LinkedEntry<L>[] {
   const sortedLinks = links.toSorted((a, b) => getRank(a) - getRank(b));
   const getBestRank = ({ links: [link] }: LinkedEntry): number => (link === undefined ? 0 : getRank(link));
-  return [...groupBy(sortedLinks, ({ entry }) => entry)]
+  return [...Map.groupBy(sortedLinks, ({ entry }) => entry)]
     .map(([entry, entryLinks]) => ({ entry, links: entryLinks }))
     .sort((a, b) => getBestRank(a) - getBestRank(b) || b.links.length - a.links.length);
 }
@@ -76,7 +75,7 @@ export const toCitationLink = (entry: EntryView, citation: Citation): FileLink =
 
 /** Keeps the citations that can only mean obsolete entries. A number may also fit a current record. */
 export const keepObsoleteCitations = <L extends FileLink>(links: readonly L[]): L[] =>
-  [...groupBy(links, ({ citation }) => citation).values()]
+  [...Map.groupBy(links, ({ citation }) => citation).values()]
     .filter((citedLinks) => citedLinks.every(({ entry, citation }) => citation && entry.stage === 'obsolete'))
     .flat();
 

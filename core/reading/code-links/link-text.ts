@@ -1,6 +1,5 @@
 /** The wording of a link between a file and an entry, for the CLI, agents, pull requests and editors. */
 
-import { groupBy } from '../../base/group-by';
 import { pluralize } from '../../base/units';
 import { getStateLabel } from '../../model/entry/stage';
 import { toPlainTitle, toSingleLine } from '../../model/entry/untrusted-text';
@@ -42,7 +41,7 @@ function describeLinksOfKind({ kind, text }: FileLink, links: readonly FileLink[
 /** Says why an entry applies to a file, such as `about this file; cited on lines 3, 10`. */
 export function describeLinks(links: readonly FileLink[]): string {
   const reasons: string[] = [];
-  for (const linksOfKind of groupBy(links, ({ kind }) => kind).values()) {
+  for (const linksOfKind of Map.groupBy(links, ({ kind }) => kind).values()) {
     const [firstLink] = linksOfKind;
     if (firstLink !== undefined) reasons.push(describeLinksOfKind(firstLink, linksOfKind));
   }
@@ -67,7 +66,7 @@ const MAX_LISTED_PLACES = 3;
 
 /** Lists where an entry's links are, such as `src/pool.ts:5`. Each file is listed once. */
 function formatPlaces(links: readonly ChangeLink[], quote = (text: string): string => toSingleLine(text, 200)): string {
-  const places = [...groupBy(links, ({ file }) => file)].map(([file, [firstLink]]) => {
+  const places = [...Map.groupBy(links, ({ file }) => file)].map(([file, [firstLink]]) => {
     const line = firstLink?.lines?.start ?? 0;
     return line < 1 ? file : `${file}:${line}`;
   });
@@ -83,7 +82,7 @@ function formatPlaces(links: readonly ChangeLink[], quote = (text: string): stri
 /** Says why an entry applies to a change, by its strongest kind of link, such as `Cited in src/pool.ts:5`. */
 export function describeChangeLinks(links: readonly ChangeLink[], quote?: (text: string) => string): string {
   const getVerb = ({ kind }: ChangeLink): string => (kind === 'citation' ? 'Cited in' : 'About');
-  const [strongestGroup] = groupBy(links, getVerb);
+  const [strongestGroup] = Map.groupBy(links, getVerb);
   const [verb, strongestLinks] = strongestGroup ?? ['', []];
   return `${verb} ${formatPlaces(strongestLinks, quote)}`;
 }

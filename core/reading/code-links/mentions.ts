@@ -1,7 +1,6 @@
 /** Finds the entries that another entry's text mentions, by number, link or ID. */
 
 import { blankFencedCode } from '../../base/code-fence';
-import { groupBy } from '../../base/group-by';
 import { isIndexPage } from '../../base/index-page';
 import { getFolderPrefix } from '../../base/parent-folder';
 import { parseLabel } from '../../documents/records/number';
@@ -52,7 +51,7 @@ export class Mentions<E extends EntryView = EntryView> {
     private readonly project: { readonly filesUrl?: string | undefined } = {},
   ) {
     this.records = new CitedRecords(entries);
-    this.entriesByPath = groupBy(entries, ({ path }) => path);
+    this.entriesByPath = Map.groupBy(entries, ({ path }) => path);
     this.entriesById = new Map(entries.flatMap((entry) => listIds(entry).map((id) => [id, entry] as const)));
   }
 

@@ -3,7 +3,6 @@
  * `docs/setup.md`, `/img/flow.png` may be `static/img/flow.png`, because site generators serve that folder at the root.
  */
 
-import { groupBy } from '../../base/group-by';
 import { lazy } from '../../base/lazy';
 import { removeExtension } from '../../documents/guides/page-names';
 import { splitHref } from '../../model/context-files/site-links';
@@ -62,8 +61,10 @@ function listRelativePaths(path: string, from: string): string[] {
 
 export class ImageFinder {
   private readonly paths: ReadonlySet<string>;
-  private readonly getPathsByFoldedPath = lazy(() => groupBy([...this.paths], foldCase));
-  private readonly getPathsByName = lazy(() => groupBy([...this.paths], (path) => foldCase(path).split('/').at(-1)));
+  private readonly getPathsByFoldedPath = lazy(() => Map.groupBy([...this.paths], foldCase));
+  private readonly getPathsByName = lazy(() =>
+    Map.groupBy([...this.paths], (path) => foldCase(path).split('/').at(-1)),
+  );
 
   /**
    * @param paths the project's files

@@ -5,7 +5,6 @@
  * For example, in `docs/guides/intro.md`, the link `/guides/setup/` may mean `docs/guides/02-Setup.md`.
  */
 
-import { groupBy } from '../../base/group-by';
 import { isIndexPage } from '../../base/index-page';
 import { lazy } from '../../base/lazy';
 import { countSharedFolders } from '../../base/shared-folders';
@@ -73,7 +72,7 @@ export function listRoots(from: string): string[][] {
  */
 export function findNearest(paths: readonly string[], from: string): string | undefined {
   const folder = getFolder(from);
-  const byDistance = groupBy([...new Set(paths)], (path) => countSharedFolders(getFolder(path), folder));
+  const byDistance = Map.groupBy([...new Set(paths)], (path) => countSharedFolders(getFolder(path), folder));
   const nearest = byDistance.get(Math.max(...byDistance.keys())) ?? [];
   const depth = Math.min(...nearest.map((path) => splitPath(path).length));
   const [path, other] = nearest.filter((candidate) => splitPath(candidate).length === depth);
@@ -117,8 +116,8 @@ export class PageFinder {
   );
 
   private readonly getAddresses = lazy(() => toLookup(this.getPlaces()));
-  private readonly getPlacesByName = lazy(() => groupBy(this.getPlaces(), ([key]) => key.split('/').at(-1)));
-  private readonly getPagesByTitle = lazy(() => groupBy(this.pages, ({ title = '' }) => toSiteName(title)));
+  private readonly getPlacesByName = lazy(() => Map.groupBy(this.getPlaces(), ([key]) => key.split('/').at(-1)));
+  private readonly getPagesByTitle = lazy(() => Map.groupBy(this.pages, ({ title = '' }) => toSiteName(title)));
 
   private readonly getPermalinks = lazy(() =>
     toLookup(

@@ -1,6 +1,5 @@
 /** Finds the entries relevant to a code change and summarizes them for reviewers. */
 
-import { groupBy } from '../../base/group-by';
 import { getTitle } from '../../model/entry/entry';
 import { chooseFence, toSingleLine } from '../../model/entry/untrusted-text';
 import {
@@ -44,7 +43,7 @@ const VERSION_NUMBER = /\bv\d[\d.]*|(?<!\d)\d+\.\d[\d.]*/g;
 
 /** Whether the change is a version bump, meaning that the old and new lines differ only in their numbers. */
 function isVersionBump(lines: Texts): boolean {
-  const linesByTemplate = groupBy(lines, (line) => line.replaceAll(VERSION_NUMBER, ''));
+  const linesByTemplate = Map.groupBy(lines, (line) => line.replaceAll(VERSION_NUMBER, ''));
   return linesByTemplate.size > 0 && [...linesByTemplate.values()].every((group) => new Set(group).size > 1);
 }
 

@@ -3,7 +3,6 @@
  * is "overtaken" if several later records of its series were accepted, and "forgotten" if it is also old enough.
  */
 
-import { groupBy } from '../../base/group-by';
 import { DAY_MS } from '../../base/units';
 import { getSerial, listSeries, type NamedRecord, type Series } from '../../documents/records/series';
 import type { Forgotten, Stage } from '../../model/entry/stage';
@@ -46,7 +45,7 @@ export function findDuplicateNumbers(
   isNew: (record: NamedRecord) => boolean = () => true,
 ): Duplicate[] {
   const numbered = prefix === '' ? [] : records.filter(({ path }) => !COMPANION.test(path));
-  return [...groupBy(numbered, ({ label = '' }) => label)].flatMap(([label, group]) => {
+  return [...Map.groupBy(numbered, ({ label = '' }) => label)].flatMap(([label, group]) => {
     // The record that was there first keeps the number.
     const [first, ...rest] = group.toSorted(
       (a, b) => Number(isNew(a)) - Number(isNew(b)) || (a.path < b.path ? -1 : 1),
@@ -76,7 +75,7 @@ export function findOvertaken<R extends StagedRecord & NamedRecord>(allSeries: r
   const counts = new Map<R, number>();
   for (const { prefix, records } of allSeries) {
     const getRank = (record: R): number => (prefix === '' ? Date.parse(record.date ?? '') : getSerial(record));
-    const ranks = [...groupBy(records, getRank)].filter(([rank]) => !Number.isNaN(rank)).sort(([a], [b]) => b - a);
+    const ranks = [...Map.groupBy(records, getRank)].filter(([rank]) => !Number.isNaN(rank)).sort(([a], [b]) => b - a);
     let count = 0;
     for (const [, peers] of ranks) {
       for (const record of peers)

@@ -3,7 +3,6 @@
  * because a false warning is worse than no warning.
  */
 
-import { groupBy } from '../../base/group-by';
 import { omitFields } from '../../model/fields/edit';
 import { mayHaveAbout } from '../../model/fields/markers';
 import { getField, parseEntryText } from '../../model/fields/parse';
@@ -26,8 +25,8 @@ export class FileHistory {
 
   /** @param missingFiles deleted and renamed files, newest first */
   constructor(currentFiles: readonly string[], missingFiles: readonly MissingFile[]) {
-    this.currentFilesByName = groupBy(currentFiles, getFileName);
-    this.missingFilesByName = groupBy(missingFiles, ({ path }) => getFileName(path));
+    this.currentFilesByName = Map.groupBy(currentFiles, getFileName);
+    this.missingFilesByName = Map.groupBy(missingFiles, ({ path }) => getFileName(path));
   }
 
   has = (path: string): boolean =>

@@ -7,7 +7,6 @@
  */
 
 import { createLineCounter, getLineNumberAt } from '../../base/blocks';
-import { groupBy } from '../../base/group-by';
 import { type Guide, type GuideView, toSearchableText } from '../../documents/guides/guide';
 import { type LineMap, toFileLine } from '../../documents/guides/line-map';
 import { containsPhrases } from './field-labels';
@@ -155,7 +154,7 @@ function moveLines(map: LineMap, from: number, count: number, to: number): LineM
 
 /** Lists the excerpt's headings that the whole page has more than once. */
 function listRepeatedHeadings(headings: readonly string[], excerpt: string): string[] {
-  const groups = groupBy(headings, (line) => line.replace(/^#+/, '').trim().toLowerCase());
+  const groups = Map.groupBy(headings, (line) => line.replace(/^#+/, '').trim().toLowerCase());
   const shownLines = new Set(listHeadingLines(excerpt));
   const repeatedGroups = [...groups].filter(
     ([, lines]) => lines.length > 1 && lines.some((line) => shownLines.has(line)),

@@ -172,6 +172,7 @@ export const OPTIONAL_BREAK = String.raw`\s*`;
 /** A longer part gets no optional breaks, because a pattern with many thousands of them is too large to compile. */
 const MAX_WRAPPED_LENGTH = 500;
 
+/** The cache reads a phrase back from its pattern, so this can't be `RegExp.escape`, which writes character codes. */
 const escapeRegex = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|/]/g, String.raw`\$&`);
 
 /** Escapes a word of a phrase. In a writing system without spaces, it allows a line break beside any character. */

@@ -6,7 +6,6 @@
  * and shares an adoption entry that says what it has pinned.
  */
 
-import { groupBy } from '../../base/group-by';
 import { compareStrings } from '../../model/context-files/fields';
 import { getAdoptionKey } from '../../model/entry/adoption-id';
 import { getTitle, type StoredEntry } from '../../model/entry/entry';
@@ -54,7 +53,7 @@ export function selectAdoptionVersions<V extends AdoptionVersion>(versions: read
   const eligibleVersions = versions.filter(
     (version) => isReviewedVersion(version) || !reviewedProjects.has(version.origin),
   );
-  const chains = groupBy(eligibleVersions, (version) => `${version.origin}/${getAdoptionKey(version) ?? ''}`);
+  const chains = Map.groupBy(eligibleVersions, (version) => `${version.origin}/${getAdoptionKey(version) ?? ''}`);
   return [...chains.values()].flatMap((chain) => chain.slice(-1));
 }
 
@@ -123,12 +122,12 @@ function readGitSource(address: string, followers: readonly ReportedAdoption[]):
 function listSources({ ruleVersions, adoptions }: AdoptionInput, selectedName: string | undefined): Source[] {
   const isSelected = (name: string): boolean => selectedName === undefined || name === selectedName;
   const groupFollowers = (kind: Adoption['kind']) =>
-    groupBy(
+    Map.groupBy(
       adoptions.filter(({ adoption }) => adoption.kind === kind && isSelected(adoption.source)),
       ({ adoption }) => adoption.source,
     );
   const hubFollowers = groupFollowers('hub');
-  const hubSources = [...groupBy(ruleVersions, ({ origin }) => origin)]
+  const hubSources = [...Map.groupBy(ruleVersions, ({ origin }) => origin)]
     .filter(([project]) => isSelected(project))
     .map(([project, versions]) => ({
       ...readHubSource(project, versions),
@@ -185,7 +184,7 @@ function mergeComparisons(a: Comparison, b: Comparison): Comparison {
 }
 
 function compareFollowers(source: Source, today: string): Map<string, Comparison & { readonly follower: Follower }> {
-  const reportsByProject = groupBy(source.followers, ({ entry }) => entry.origin);
+  const reportsByProject = Map.groupBy(source.followers, ({ entry }) => entry.origin);
   const comparisons = [...reportsByProject].map(([project, reports]) => {
     const comparison = reports.map(({ adoption }) => compareAdoption(source, adoption, today)).reduce(mergeComparisons);
     const { states, outdatedCount, exceptions } = comparison;

@@ -100,9 +100,7 @@ export function decodeSourceText(bytes: Uint8Array, declaredEncoding?: string): 
   if (name.startsWith('utf-32')) return decodeUtf32(bytes, name === 'utf-32le');
   if (LATIN_1_NAME.test(name)) return toBuffer(bytes).toString('latin1');
   try {
-    const decoder = new TextDecoder(ENCODING_ALIASES[name] ?? name);
-    // Some versions of Node.js read Windows-1252 as Latin-1, except in a stream.
-    return decoder.decode(bytes, { stream: true }) + decoder.decode();
+    return new TextDecoder(ENCODING_ALIASES[name] ?? name).decode(bytes);
   } catch {
     throw new HubError(
       'config',

@@ -8,7 +8,6 @@
 
 import { splitFence } from '../../base/code-fence';
 import { normalizeNewlines } from '../../base/decode';
-import { groupBy } from '../../base/group-by';
 import { tryParseJson } from '../../base/try-parse-json';
 import { findConflictMarkerLine } from '../../model/context-files/conflict-markers';
 import { escapeInvisible, escapeLine } from '../../model/entry/untrusted-text';
@@ -163,7 +162,7 @@ export function formatFollowedFile(sourceName: string, pinnedSource: PinnedSourc
   ];
   const checksumLine = `checksum: ${computeChecksum(headerLines, blocks, hash)}`;
 
-  const sections = [...groupBy(formattedRules, ({ section }) => section)].flatMap(([section, rules]) => [
+  const sections = [...Map.groupBy(formattedRules, ({ section }) => section)].flatMap(([section, rules]) => [
     `## ${section}`,
     ...rules.flatMap((formattedRule) => [
       `### ${toCodeSpan(`${sourceName}/${formattedRule.name}`)}`,

@@ -1,6 +1,5 @@
 /** Formats a rule in ctx's own file format. `parseRuleFile` parses the result back into the same rule. */
 
-import { groupBy } from '../../base/group-by';
 import { formatFrontMatter } from '../../model/context-files/front-matter';
 import { escapeLine } from '../../model/entry/untrusted-text';
 import type { CheckDefinition, SettingValue } from '../checks/check-base';
@@ -79,7 +78,7 @@ export function formatRuleSettings(rule: RuleDefinition, otherSettings: Rule['ot
   const exampleLines = (['pass', 'fail'] as const)
     .filter((kind) => rule.examples[kind].length > 0)
     .map((kind) => `  ${kind}: ${formatValue(rule.examples[kind])}`);
-  const checkLines = [...groupBy(rule.checks, ({ kind }) => kind)].flatMap(([kind, checksOfKind]) =>
+  const checkLines = [...Map.groupBy(rule.checks, ({ kind }) => kind)].flatMap(([kind, checksOfKind]) =>
     formatChecks(kind, checksOfKind),
   );
 

@@ -3,7 +3,6 @@
 import { type Diagnostic, DiagnosticSeverity, DiagnosticTag } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { getTextBeforeFence } from '../../../core/base/code-fence';
-import { groupBy } from '../../../core/base/group-by';
 import { pluralize } from '../../../core/base/units';
 import { toPlainTitle, toSingleLine } from '../../../core/model/entry/untrusted-text';
 import { toVisibleText } from '../../../core/model/fields/plain';
@@ -37,7 +36,7 @@ export function mergeViolations(results: readonly ProjectFindings[]): ProjectVio
   const projectViolations = results.flatMap((findings) =>
     findings.violations.map((violation) => ({ violation, findings })),
   );
-  const groups = groupBy(projectViolations, ({ violation: { rule, line, pattern } }) =>
+  const groups = Map.groupBy(projectViolations, ({ violation: { rule, line, pattern } }) =>
     [rule.id, rule.severity, line, pattern].join(),
   );
   return [...groups.values()].flatMap((group) => group.slice(0, 1));
@@ -46,7 +45,7 @@ export function mergeViolations(results: readonly ProjectFindings[]): ProjectVio
 /** Lists the ignore comments that have no effect. With nested projects, a comment is fine if any of them uses it. */
 function listIgnoreProblems(results: readonly ProjectFindings[]): RuleIgnore[] {
   const ignores = results.flatMap((findings) => findings.ignores);
-  const groups = groupBy(ignores, ({ line, reference }) => `${line} ${reference}`);
+  const groups = Map.groupBy(ignores, ({ line, reference }) => `${line} ${reference}`);
   return [...groups.values()]
     .filter((group) => !group.some(({ state }) => state === 'used'))
     .flatMap((group) => group.slice(0, 1));

@@ -5,7 +5,6 @@
 
 import path from 'node:path';
 import picomatch from 'picomatch';
-import { groupBy } from '../../../core/base/group-by';
 import { isSameRepository, normalizeRemoteUrl } from '../../../core/machine/git/remote-url';
 import type { Membership, Pause, StoredMirror } from '../../data-dir/mirror-list';
 import type { Organization } from '../../data-dir/organization-list';
@@ -66,7 +65,7 @@ export function createRepositoryFinder(
 ): (mirror: Pick<StoredMirror, 'url' | 'member'>) => Repository | undefined {
   const getLastName = (url: string): string => path.posix.basename(normalizeRemoteUrl(url));
   const byId = new Map(repositories.map((repository) => [repository.id, repository]));
-  const byName = groupBy(repositories, ({ name }) => getLastName(getCloneUrl(organization, name)));
+  const byName = Map.groupBy(repositories, ({ name }) => getLastName(getCloneUrl(organization, name)));
   return ({ url, member }) => {
     // A repository keeps its ID when it moves to another organization on the same server.
     if (member !== undefined)

@@ -4,7 +4,6 @@
  */
 
 import path from 'node:path';
-import { groupBy } from '../../../core/base/group-by';
 import { SerialQueue } from '../../../core/base/serial-queue';
 import { toProjectName } from '../../../core/model/entry/entry';
 import type { Newcomer } from '../choose-project';
@@ -28,7 +27,7 @@ export class ProjectNames {
     private readonly mirrored: ReadonlySet<string>,
     private readonly orphans: ReadonlySet<string>,
   ) {
-    this.namesakes = groupBy(repositories, getDefaultName);
+    this.namesakes = Map.groupBy(repositories, getDefaultName);
   }
 
   /** Repositories with the same name take turns, so that timing doesn't decide which one gets it. */

@@ -16,7 +16,6 @@
  */
 
 import { onHubError } from '../../../core/base/errors';
-import { groupBy } from '../../../core/base/group-by';
 import { getParent } from '../../../core/base/parent-folder';
 import { isImportable } from '../../../core/documents/records/formats/source-locations';
 import { deriveRecordId } from '../../../core/documents/records/identity';
@@ -74,7 +73,7 @@ export async function listDeleted(tip: Tip, paths: readonly string[]): Promise<r
   if (paths.length === 0) return [];
 
   const present = new Set(await listPossibleRecords(tip));
-  const recordsByPath = groupBy(tip.records.all, (record) => record.path);
+  const recordsByPath = Map.groupBy(tip.records.all, (record) => record.path);
   return paths.filter((path) => {
     const records = recordsByPath.get(path);
     return records === undefined ? !present.has(path) : isStub(records);

@@ -4,7 +4,6 @@
  * file was renamed or copied. A "hold" is a reason to keep a guide from readers.
  */
 
-import { groupBy } from '../../../core/base/group-by';
 import { deriveRecordId } from '../../../core/documents/records/identity';
 import { readRecords } from '../../../core/documents/records/read-records';
 import type { FileTree, RecordLocation } from '../../../core/documents/records/record';
@@ -76,7 +75,7 @@ async function listAliases(
   const { formerPaths } = await facts.readHistory(readsHistory ? paths : []);
   const tipVersions = files.paths.map((path) => ({ path, blob: files.getBlob(path) }));
   const pastVersions = readsHistory ? await facts.listVersions() : [];
-  const byBlob = groupBy([...tipVersions, ...pastVersions], ({ blob }) => blob);
+  const byBlob = Map.groupBy([...tipVersions, ...pastVersions], ({ blob }) => blob);
 
   return paths.map((path) => {
     const copies = byBlob.get(files.getBlob(path))?.map((copy) => copy.path) ?? [];
@@ -107,7 +106,7 @@ async function readAsRecords(files: Tip['files'], guides: readonly Aliases[]): P
 
 /** Lists the guides that are a record's chapters, each with the IDs that the record has had. */
 export function listChapters({ items, chains }: PassFacts, paths: readonly string[], guard: RecordGuard): Chapter[] {
-  const itemsByFile = groupBy(items, ({ file }) => file);
+  const itemsByFile = Map.groupBy(items, ({ file }) => file);
   const chapters: Chapter[] = [];
   for (const path of paths) {
     const records = guard.listOwners(path).flatMap((file) => itemsByFile.get(file) ?? []);
@@ -134,7 +133,7 @@ export async function traceGuides(
   const { project } = facts.request.settings;
 
   // List each guide's names. Git's history is read only if a former name could matter.
-  const stated = groupBy(listStatedSources(facts), ({ path }) => path);
+  const stated = Map.groupBy(listStatedSources(facts), ({ path }) => path);
   const hasWithheld = chains.versions.some(({ isWithheld }) => isWithheld);
   const readsHistory = hasWithheld || holds.length > 0 || [...stated.keys()].some((path) => !files.exists(path));
   const aliases = await listAliases(facts, paths, { readsHistory });
@@ -142,7 +141,7 @@ export async function traceGuides(
   // A redacted version no longer names its file, so it can be found only by the ID that the file would give it.
   const guidesToRead = hasWithheld ? aliases.filter(({ path }) => changedPaths.has(path)) : [];
   const records = await readAsRecords(files, guidesToRead);
-  const recordsByPath = groupBy(records, ({ path }) => path);
+  const recordsByPath = Map.groupBy(records, ({ path }) => path);
 
   /** Lists the IDs of the entries that name a file as their source, and those that it would have as a record. */
   const listEntryIds = (name: string): readonly string[] => {
@@ -152,7 +151,7 @@ export async function traceGuides(
   };
 
   // A guide is held if any of its names has a hold, or if a version that came from it is withheld.
-  const holdsByPath = groupBy(holds, ({ path }) => path);
+  const holdsByPath = Map.groupBy(holds, ({ path }) => path);
   const active = new Map<string, readonly GuideHold[]>();
   const sources: GuideHold[] = [];
   for (const { path, names } of aliases) {

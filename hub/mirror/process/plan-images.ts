@@ -4,7 +4,6 @@
  * image can change without its page. A "blob" is Git's ID for a file's content.
  */
 
-import { groupBy } from '../../../core/base/group-by';
 import type { Pages } from '../../../core/documents/guides/find-guides';
 import type { Guide } from '../../../core/documents/guides/guide';
 import { createImageGuard } from '../../../core/documents/guides/image-rules';
@@ -193,7 +192,7 @@ export async function planImages(
     skipped.push({ file: page.path, message: `${toSingleLine(src, 200)} (${listed.problem})` });
   }
 
-  const usesByPage = groupBy(decided, ({ page }) => page);
+  const usesByPage = Map.groupBy(decided, ({ page }) => page);
   const pages = Array.from(usesByPage, ([{ key, record, type }, pageUses]) => ({
     key,
     record,

@@ -8,7 +8,6 @@
 import path from 'node:path';
 import { createLineCounter, getLineNumberAt } from '../../../core/base/blocks';
 import { HubError } from '../../../core/base/errors';
-import { groupBy } from '../../../core/base/group-by';
 import { describeDuplicateId } from '../../../core/client/project/duplicate-ids';
 import { type ImportHistory, parseImportHistory } from '../../../core/client/project/import-history';
 import { getLocalId } from '../../../core/client/project/local-entries';
@@ -205,7 +204,7 @@ export async function readTipEntries(files: TipFiles, project: string): Promise<
 
   // Of identical copies of an entry, the first or a private one is used. Different texts with one ID are all left out.
   const items: TipItem[] = [];
-  for (const group of groupBy(allItems, ({ id }) => id).values()) {
+  for (const group of Map.groupBy(allItems, ({ id }) => id).values()) {
     const isSameText = new Set(group.map(({ type, content }) => `${type} ${content}`)).size === 1;
     if (isSameText) items.push(...[...group.filter(isPrivateItem), ...group].slice(0, 1));
     else for (const { type, file } of group) reportDoubt(type, { file, message: describeDuplicateId(group) });

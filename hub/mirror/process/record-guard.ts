@@ -6,7 +6,6 @@
  * A path without a number is its own group.
  */
 
-import { groupBy } from '../../../core/base/group-by';
 import { getParent } from '../../../core/base/parent-folder';
 import type { HoldReason } from '../../../core/documents/guides/classify-page';
 import { isIndexName, removeExtension } from '../../../core/documents/guides/page-names';
@@ -73,8 +72,8 @@ const LANGUAGE_SUFFIX = /[._][a-z]{2}(?:[-_][a-z]{2,4})?$/i;
 
 /** Lists the records that have a chapter, a note or a translation, such as `queue.de.md`, among the documents. */
 export function listRecordsWithChapters(records: readonly string[], documents: readonly string[]): readonly string[] {
-  const recordsByGroup = groupBy(records, toRecordGroup);
-  const recordsByStem = groupBy(records, removeExtension);
+  const recordsByGroup = Map.groupBy(records, toRecordGroup);
+  const recordsByStem = Map.groupBy(records, removeExtension);
   const owners = new Set<string>();
   for (const page of documents) {
     const originals = recordsByStem.get(removeExtension(page).replace(LANGUAGE_SUFFIX, '')) ?? [];
@@ -106,7 +105,7 @@ export class RecordGuard {
   ) {
     this.explanations = new Set(readings.flatMap(({ explanations }) => explanations));
     this.recordFiles = new Set(listRecordFiles(readings));
-    this.recordsByGroup = groupBy([...this.recordFiles, ...deletedRecords], toRecordGroup);
+    this.recordsByGroup = Map.groupBy([...this.recordFiles, ...deletedRecords], toRecordGroup);
   }
 
   /** Lists the records that a page is a chapter of. */

@@ -23,7 +23,7 @@ async function load(name, edits) {
     outfile,
     bundle: true,
     platform: 'node',
-    target: 'node20',
+    target: 'node24',
     format: 'cjs',
     logLevel: 'error',
     plugins: [patched(edits)],

@@ -517,8 +517,10 @@ export const mutants = [
   {
     name: 'keeps the writes of a killed transaction',
     tests: ['test/unit/core/machine/database/database.test.ts'],
-    grep: 'before any one of its writes',
-    edits: [['loadWasmBuild', 'fs.mkdirSync = () => undefined;', '']],
+    grep: 'partly written transaction',
+    edits: [
+      ['runInTransaction', 'pragma secure_delete = on;', 'pragma secure_delete = on; pragma journal_mode = memory;'],
+    ],
   },
   {
     name: 'reports all entries again when one is unhidden',
@@ -866,12 +868,12 @@ export const mutants = [
   },
   {
     name: 'uses a built-in SQLite that has no full-text search',
-    tests: ['test/integration/cli/connection/sqlite-fallback.test.ts'],
-    edits: [['loadNodeBuild', 'probeFeatures(new DatabaseSync(PROBE_URI));', '']],
+    tests: ['test/integration/cli/command-line/old-node.test.ts'],
+    edits: [['loadSqlite', 'probe.exec(FEATURE_PROBE);', '']],
   },
   {
     name: 'finds nothing instead of reporting a cache that cannot be opened',
-    tests: ['test/integration/cli/connection/sqlite-fallback.test.ts'],
+    tests: ['test/integration/cli/connection/unusable-cache.test.ts'],
     edits: [['requireUsableCache', '|| wasCacheSearched', '|| true']],
   },
   ...[

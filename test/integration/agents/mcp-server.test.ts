@@ -84,7 +84,7 @@ describe('ctx mcp', () => {
   }
 
   it('describes its tools without references that a client would have to fetch', async () => {
-    // VS Code 1.103 ignores any tool whose `$schema` it cannot load.
+    // A client may ignore any tool whose `$schema` it cannot load.
     for (const { name, inputSchema } of await (await agentOf(billing)).tools()) {
       assert.doesNotMatch(JSON.stringify(inputSchema), /https?:/, name);
     }

@@ -18,7 +18,7 @@ import {
 } from '../../../scripts/programs/vscode-server.mjs';
 import { mocha, WITHOUT_CERTIFICATES } from '../../../scripts/runner/suites.mjs';
 
-const root = path.resolve(import.meta.dirname ?? path.dirname(new URL(import.meta.url).pathname), '../../..');
+const root = path.resolve(import.meta.dirname, '../../..');
 process.chdir(root);
 
 const { values } = parseArgs({

@@ -3,7 +3,6 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import tls from 'node:tls';
 import type { EntryList } from '../../../core/model/protocol/web-api';
 import { connectAgent, startAgent } from '../../support/agent-client';
 import { makeAuthority, makePair } from '../../support/certificates';
@@ -139,8 +138,8 @@ describe('semantic search without a model', () => {
     }
   });
 
-  it("trusts the system's certificate authorities for the download (needs Linux and Node.js 22.15)", async function () {
-    if (process.platform !== 'linux' || !('getCACertificates' in tls)) this.skip();
+  it("trusts the system's certificate authorities for the download (needs Linux)", async function () {
+    if (process.platform !== 'linux') this.skip();
     const folder = tempDir();
     const authority = await makeAuthority(folder, 'acme');
     const { certFile, keyFile } = await makePair(folder, 'mirror', { authority });

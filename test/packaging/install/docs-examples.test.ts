@@ -42,9 +42,14 @@ function examplesOf(page: string): Example[] {
 /** The ports that appear in the docs. These ports may already be in use on this machine. */
 const PAGES_PORTS = ['9900', '9901', '9902', '9903', '9904', '9905', '9906'] as const;
 
-const escape = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
 const pattern = (expected: string): RegExp =>
-  new RegExp(`^${expected.trim().split('…').map(escape).join('[\\s\\S]*?')}$`);
+  new RegExp(
+    `^${expected
+      .trim()
+      .split('…')
+      .map((part) => RegExp.escape(part))
+      .join('[\\s\\S]*?')}$`,
+  );
 
 async function outputs(page: string, examples: readonly Example[], ports: readonly number[]): Promise<Printed[]> {
   const pairs = PAGES_PORTS.map((shown, at) => [shown, String(ports[at])] as const);

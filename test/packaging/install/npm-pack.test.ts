@@ -60,7 +60,7 @@ describe('the npm package', () => {
     const files = fs.readdirSync(dir, { recursive: true, encoding: 'utf8' }).sort();
     const unexpected = files.filter(
       (name) =>
-        !/^(dist([\\/]((ctx|diagrams|english-words|hub|language-server|mcp|mirror|model|names|page-index|(more-)?commands|sqlite)\.js|(node-sqlite3-wasm|onnxruntime)\.wasm|ThirdPartyNotices\.txt))?|[A-Z][A-Za-z]+(\.md|\.txt)?|package\.json|docs([\\/][a-z]+)*([\\/][A-Za-z\d-]+\.md)?|media([\\/]pictures([\\/][a-z-]+\.(png|gif))?)?|agent-plugin([\\/].+)?|deploy([\\/](ctx-hub\.service|nginx\.conf|haproxy\.cfg|prometheus-alerts\.yaml))?)$/.test(
+        !/^(dist([\\/]((ctx|diagrams|english-words|hub|language-server|mcp|mirror|model|names|page-index|(more-)?commands)\.js|onnxruntime\.wasm|ThirdPartyNotices\.txt))?|[A-Z][A-Za-z]+(\.md|\.txt)?|package\.json|docs([\\/][a-z]+)*([\\/][A-Za-z\d-]+\.md)?|media([\\/]pictures([\\/][a-z-]+\.(png|gif))?)?|agent-plugin([\\/].+)?|deploy([\\/](ctx-hub\.service|nginx\.conf|haproxy\.cfg|prometheus-alerts\.yaml))?)$/.test(
           name,
         ),
     );

@@ -15,8 +15,8 @@ import { run, tempDir, userEnv } from '../../support/processes';
 import { DECISION_FIELDS, succeeded } from '../../support/projects';
 import { fullScale } from '../../support/scale';
 
-/** The oldest supported Node version and, in the campaign, the newest LTS version. */
-const NODES = fullScale ? ['20.18.0', '26.15.1'] : ['20.18.0'];
+/** The oldest Node version that runs the bundles and, in the campaign, the newest LTS version. */
+const NODES = fullScale ? ['24.15.0', '26.15.1'] : ['24.15.0'];
 const ENTRY = 'Prices are integers in cents';
 const FROM_CACHE = ['--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error'];
 

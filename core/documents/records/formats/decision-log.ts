@@ -1,7 +1,6 @@
 /** Parses a decision log: one file with many decisions, as sections, table rows or dated list items. */
 
 import { scanBlocks } from '../../../base/blocks';
-import { groupBy } from '../../../base/group-by';
 import { findDate, type FoundDate } from '../../../model/context-files/dates';
 import { findContentEnd } from '../../../model/context-files/entry-bounds';
 import { isAboutFile } from '../../../model/context-files/outline';
@@ -69,7 +68,7 @@ function omitRepeatedTitle(
 
 /** Moves a prefix such as `D-001` from the title to the key, if it has several digits or others share its label. */
 function removeNumberPrefixes(entries: readonly ParsedEntry[]): readonly ParsedEntry[] {
-  const entriesByLabel = groupBy(entries, ({ title }) => NUMBER_PREFIX.exec(title)?.[1]);
+  const entriesByLabel = Map.groupBy(entries, ({ title }) => NUMBER_PREFIX.exec(title)?.[1]);
   return entries.map((entry) => {
     const [prefix = '', label, digits = ''] = NUMBER_PREFIX.exec(entry.title) ?? [];
     if (label === undefined || ((entriesByLabel.get(label)?.length ?? 0) < 2 && digits.length < 2)) return entry;

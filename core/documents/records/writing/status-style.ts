@@ -1,6 +1,5 @@
 /** Finds each place in which a record states its status (a "statement"). */
 
-import { groupBy } from '../../../base/group-by';
 import { classifyStatusText } from '../../../model/fields/status';
 import { classifyFieldName } from '../formats/field-names';
 import { type Field, type Outline, type Section, toField } from './outline';
@@ -17,7 +16,7 @@ export function readStatusLabel(heading: string): string | undefined {
 export const findMostCommon = <T>(
   values: readonly T[],
   getKey: (value: T) => unknown = (value) => value,
-): T | undefined => [...groupBy(values, getKey).values()].sort((a, b) => b.length - a.length)[0]?.[0];
+): T | undefined => [...Map.groupBy(values, getKey).values()].sort((a, b) => b.length - a.length)[0]?.[0];
 
 const MAX_STATEMENT_LENGTH = 1_000;
 /** Matches a line that relates the record to another, such as "Amends ADR 12", which `adr link` writes. */

@@ -32,7 +32,6 @@ describe('the code cache', () => {
     const hub = await startHub();
     shop = await newProject('shop');
     await connect(shop, hub);
-    // After a sync, searches load SQLite, which changes V8 flags on Node 20.
     succeeded(await shop.ctx(['add', 'decision', 'Store timestamps in UTC', ...DECISION_FIELDS, '--share']));
     succeeded(await shop.ctx(['sync']));
     await hub.stop();

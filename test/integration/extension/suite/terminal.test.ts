@@ -13,8 +13,6 @@ describe('terminals', () => {
   it('find our command under both of its names, after everything else on PATH', async function () {
     // The test uses a POSIX shell.
     if (process.platform === 'win32') this.skip();
-    // Older VS Code servers ship without the terminal's native module, so it would have to be compiled.
-    if (!fs.existsSync(path.join(vscode.env.appRoot, 'node_modules/node-pty/prebuilds'))) this.skip();
     const out = path.join(homeDir(), 'path.txt');
     const terminal = vscode.window.createTerminal({ name: 'path', shellPath: '/bin/sh' });
     terminal.sendText(`(command -v ctx-hub || echo; echo "$PATH") > ${out}.new && mv ${out}.new ${out}`);

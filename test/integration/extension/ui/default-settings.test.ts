@@ -33,8 +33,6 @@ story('a default VS Code profile', function () {
     const settings = {
       // Lets the screenshots switch themes.
       'window.autoDetectColorScheme': true,
-      // The oldest supported VS Code asks at startup by default, and the current one doesn't.
-      'security.workspace.trust.startupPrompt': 'never',
     };
     bench = await openWorkbench({ ...setup, settings, workspaceTrust: true, asItComes: true });
     // Someone else already shares entries with the hub on this machine.

@@ -124,8 +124,7 @@ story("Share and an entry's own document", function () {
     await ada.openFile('mail.go');
     await ada.newEntry('Decision');
     await typeEntry(ada, TITLE, 'Checkout waited for the mail server.');
-    const isOldest = setup.install.main.includes('4.103');
-    assert.equal((await lastPrompt(ada).innerText()).includes('Shift+Enter'), !isOldest);
+    assert.match(await lastPrompt(ada).innerText(), /Shift\+Enter/);
     await continueInEditor(ada);
     await ada.page.keyboard.insertText(SECTIONS);
     await until('Auto Save has saved it', () => findDocuments('queuectl drain').length === 1, 60_000);
@@ -328,8 +327,7 @@ story("Share and an entry's own document", function () {
     await ada.writesIn('Edit - Keep the sorted array.md');
     await ada.page.keyboard.press('Shift+Alt+S');
     await until('the edit is shared', () => new Set(listImages()).size === 2, 60_000);
-    // Earlier versions ignore the title that an extension gives to a page.
-    if (!setup.install.main.includes('4.103')) await tab('Keep the sorted array for now').waitFor();
+    await tab('Keep the sorted array for now').waitFor();
 
     commit(team.ada);
     git(team.ada, 'push', '-q');

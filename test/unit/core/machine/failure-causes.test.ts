@@ -30,7 +30,7 @@ describe('the cause of a failure', () => {
     assert.rejects(failWithFreeSpace(10_000), { code: 'io_failed', message: /quota/ }));
 
   it('is an update if a program file is missing', () => {
-    const load = (): unknown => createRequire(path.join(tempDir(), 'ctx.js'))('./sqlite.js');
+    const load = (): unknown => createRequire(path.join(tempDir(), 'ctx.js'))('./names.js');
     assert.throws(() => loadInstalledFile(load), { code: 'config', message: /Restart/ });
   });
 });

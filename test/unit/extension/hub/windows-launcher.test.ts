@@ -46,7 +46,7 @@ describe('starting ctx on Windows', () => {
     assert.equal(found?.toLowerCase(), fs.realpathSync.native(process.execPath).toLowerCase());
     const folder = tempDir();
     assert.equal(await findNodeOnPath({ PATH: folder }), undefined);
-    fs.writeFileSync(path.join(folder, 'node'), '#!/bin/sh\necho 20.9.0\necho "$0"\n', { mode: 0o755 });
+    fs.writeFileSync(path.join(folder, 'node'), '#!/bin/sh\necho 24.14.1\necho "$0"\n', { mode: 0o755 });
     assert.equal(await findNodeOnPath({ PATH: folder }), undefined);
   });
 });

@@ -1,19 +1,13 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { mock } from 'node:test';
 import { nodeDisk } from '../../../../hub/data-dir/disk';
 import { removeTempDirs, tempDir } from '../../../support/processes';
 
 describe('an open file', () => {
-  after(() => {
-    mock.restoreAll();
-    removeTempDirs();
-  });
+  after(removeTempDirs);
 
-  it('is recognized at its path if fstat and lstat report different devices, as on Windows with Node 22.12', async () => {
-    const { fstatSync } = fs;
-    mock.method(fs, 'fstatSync', (fd: number) => Object.assign(fstatSync(fd), { dev: 12_345 }));
+  it('is recognized at its path, and at no other', async () => {
     const folder = tempDir();
     const log = path.join(folder, 'entries.jsonl');
     const other = path.join(folder, 'other');

@@ -89,22 +89,22 @@ async function unpackLargeCache(): Promise<string> {
   return file;
 }
 
-/** Runs before a process, which then uses the WebAssembly build, and dies before a given flush to disk. */
+/** Runs before a process, which then dies before a given commit. The small page cache makes it write before that. */
 const PRELOAD = `
-  const fs = require('node:fs');
-  const Module = require('node:module');
-  const load = Module._load;
-  Module._load = (name, ...rest) => (name === 'node:sqlite' ? {} : load(name, ...rest));
-  const { fsyncSync } = fs;
+  const { prototype } = require('node:sqlite').DatabaseSync;
+  const { exec } = prototype;
   let count = 0;
-  fs.fsyncSync = (descriptor) =>
-    ++count === Number(process.env.FATAL_FLUSH) ? process.kill(process.pid, 'SIGKILL') : fsyncSync(descriptor);`;
+  prototype.exec = function (sql) {
+    if (sql.includes('begin')) exec.call(this, 'pragma cache_size = 1');
+    if (sql === 'commit' && ++count === Number(process.env.FATAL_COMMIT)) process.kill(process.pid, 'SIGKILL');
+    return exec.call(this, sql);
+  };`;
 
 /** @returns whether the process has finished */
-async function openInProcess(file: string, fatalFlush = 0): Promise<boolean> {
+async function openInProcess(file: string, fatalCommit = 0): Promise<boolean> {
   const preload = path.join(tempDir(), 'preload.cjs');
   fs.writeFileSync(preload, PRELOAD);
-  const env = { ...process.env, CACHE_TO_OPEN: file, FATAL_FLUSH: String(fatalFlush) };
+  const env = { ...process.env, CACHE_TO_OPEN: file, FATAL_COMMIT: String(fatalCommit) };
   const child = spawn(process.execPath, ['--require', preload, __filename], { env });
   let stderr = '';
   child.stderr.on('data', (data: Buffer) => (stderr += data.toString('utf8')));
@@ -117,8 +117,8 @@ function testRebuilding(this: Mocha.Suite): void {
   this.timeout(120_000);
   after(removeTempDirs);
 
-  // The first release has no database.
-  const commits = fs.readdirSync(ARCHIVES).flatMap((name) => /^(?!21d5981)\w+(?=\.tar\.gz$)/.exec(name) ?? []);
+  // The first release has no database, and the caches of 34b1301 have the current schema.
+  const commits = fs.readdirSync(ARCHIVES).flatMap((name) => /^(?!21d5981|34b1301)\w+(?=\.tar\.gz$)/.exec(name) ?? []);
   for (const commit of commits)
     it(`keeps what ${commit} has received, and is then like a new one`, async () => {
       const file = unpackCaches(commit).sort().at(0) ?? assert.fail();
@@ -191,7 +191,7 @@ function testRebuilding(this: Mocha.Suite): void {
       assert.ok(!fs.readFileSync(file).includes('7quokka'));
     });
 
-  it('survives kill -9 at each flush to disk', async () => {
+  it('survives kill -9 in each transaction', async () => {
     const recordedFile = await unpackLargeCache();
     const received = await openAsRecorded(recordedFile).read(dumpReceived);
     const finishedFile = path.join(tempDir(), 'finished.db');
@@ -204,10 +204,11 @@ function testRebuilding(this: Mocha.Suite): void {
       const file = path.join(tempDir(), 'killed.db');
       fs.copyFileSync(recordedFile, file);
       if (await openInProcess(file, killCount + 1)) break;
+      if (killCount === 0) assert.ok(fs.existsSync(`${file}-journal`), 'the kill came after a write');
       assert.deepEqual(await openCache(file).read(dumpReceived), received);
       assert.deepEqual(await openCache(file).read(dumpDerived), derived);
     }
-    assert.ok(killCount >= 4, `killed ${killCount} times`);
+    assert.ok(killCount >= 1, `killed ${killCount} times`);
   });
 
   it('can be opened by several processes at once', async () => {

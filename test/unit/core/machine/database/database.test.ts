@@ -1,6 +1,4 @@
-/**
- * Tests both SQLite builds on the same file. On Node 20, only one build is available, so it is used in place of both.
- */
+/** The database survives failures, kills and other processes. */
 
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
@@ -11,19 +9,18 @@ import { mock } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError } from '../../../../../core/base/errors';
 import { Database } from '../../../../../core/machine/database/database';
-import { type SqliteDriver, type Sqlite, toSqliteUri } from '../../../../../core/machine/database/sqlite';
+import { type Sqlite, toSqliteUri } from '../../../../../core/machine/database/sqlite';
 import { isSuspended } from '../../../../../core/machine/files/platform';
 import { removeTempDirs, tempDir, until } from '../../../../support/processes';
 import { scaled } from '../../../../support/scale';
 
-const BUILDS = ['node', 'wasm'] as const;
 const SCHEMA = {
   version: 1,
   statements: 'create table notes (id integer primary key, text); create table sums (total)',
 };
 
-const notesIn = (file: string, build?: SqliteDriver, onCorrupt?: () => void): Database =>
-  new Database({ file, resourceName: 'the notes', schema: SCHEMA, driver: build, onCorrupt });
+const notesIn = (file: string, onCorrupt?: () => void): Database =>
+  new Database({ file, resourceName: 'the notes', schema: SCHEMA, onCorrupt });
 
 /** Updates two tables, which must change atomically. */
 function add(sql: Sqlite): void {
@@ -46,33 +43,9 @@ function rewriteAndDie(sql: Sqlite): void {
   process.kill(process.pid, 'SIGKILL');
 }
 
-/**
- * Copies the folder before each write. Each copy shows what would be on disk if the process were killed at that moment.
- */
-async function statesDuring(folder: string, change: () => Promise<void>): Promise<readonly string[]> {
-  const states: string[] = [];
-  let isCopying = false;
-  for (const name of ['writeSync', 'ftruncateSync', 'unlinkSync', 'rmdirSync'] as const) {
-    const real = fs[name] as (...given: unknown[]) => unknown;
-    mock.method(fs, name, (...given: unknown[]) => {
-      if (!isCopying) {
-        isCopying = true;
-        const state = tempDir();
-        // Skip the lock, because it belongs to this process, which is still alive.
-        fs.cpSync(folder, state, { recursive: true, filter: (fileName) => !fileName.includes('.db-lock') });
-        states.push(state);
-        isCopying = false;
-      }
-      return real(...given);
-    });
-  }
-  await change().finally(() => mock.restoreAll());
-  return states;
-}
-
 /** The child process workload: adds notes and prints a dot for each, or dies during a transaction. */
-async function work(file: string, build: SqliteDriver, times: number): Promise<void> {
-  const notes = notesIn(file, build);
+async function work(file: string, times: number): Promise<void> {
+  const notes = notesIn(file);
   if (times === 0) await notes.write(rewriteAndDie);
   for (let done = 0; done < times; done++) {
     await notes.write(add);
@@ -80,9 +53,9 @@ async function work(file: string, build: SqliteDriver, times: number): Promise<v
   }
 }
 
-const [asked, file = '', build = 'node', times = '0'] = (process.env['CTX_TEST_NOTES'] ?? '').split('|');
+const [asked, file = '', times = '0'] = (process.env['CTX_TEST_NOTES'] ?? '').split('|');
 if (asked === 'add') {
-  void work(file, build as SqliteDriver, Number(times)).then(
+  void work(file, Number(times)).then(
     () => process.exit(0),
     (error: unknown) => {
       fs.writeSync(2, String(error));
@@ -92,8 +65,8 @@ if (asked === 'add') {
 } else {
   describe('database', () => {
     const started: ChildProcess[] = [];
-    const adding = (at: string, by: SqliteDriver, often: number): ChildProcess => {
-      const env = { ...process.env, CTX_TEST_NOTES: ['add', at, by, often].join('|') };
+    const adding = (at: string, often: number): ChildProcess => {
+      const env = { ...process.env, CTX_TEST_NOTES: ['add', at, often].join('|') };
       const child = spawn(process.execPath, [__filename], { env, stdio: ['ignore', 'pipe', 'pipe'] });
       started.push(child);
       return child;
@@ -103,14 +76,12 @@ if (asked === 'add') {
       removeTempDirs();
     });
 
-    it('is empty before the first write, and then reads data written by either build', async () => {
+    it('is empty before the first write, and then reads what was written', async () => {
       // Windows doesn't allow a question mark in a name.
       const at = path.join(tempDir(), process.platform === 'win32' ? 'ä folder #1' : 'ä folder #1?', 'notes 100%.db');
       assert.equal(await notesIn(at).read(() => 'something'), undefined);
-      for (const [index, sqliteBuild] of BUILDS.entries()) {
-        await notesIn(at, sqliteBuild).write(add);
-        for (const reader of BUILDS) assert.deepEqual(await totals(notesIn(at, reader)), [index + 1, index + 1]);
-      }
+      await notesIn(at).write(add);
+      assert.deepEqual(await totals(notesIn(at)), [1, 1]);
       assert.deepEqual(fs.readdirSync(path.dirname(at)), ['notes 100%.db']);
       if (process.platform !== 'win32') assert.equal(fs.statSync(at).mode & 0o777, 0o600);
     });
@@ -121,23 +92,21 @@ if (asked === 'add') {
     });
 
     it('rolls back and rethrows when the callback fails', async () => {
-      for (const sqliteBuild of BUILDS) {
-        const folder = tempDir();
-        const notes = notesIn(path.join(folder, 'notes.db'), sqliteBuild);
-        await notes.write(add);
-        const failing = notes.write((sql) => {
-          add(sql);
-          throw new TypeError('a bug');
-        });
-        await assert.rejects(failing, TypeError);
-        const refused = notes.write((sql) => {
-          add(sql);
-          sql.run('insert into notes (id) values (1)');
-        });
-        await assert.rejects(refused, HubError);
-        assert.deepEqual(fs.readdirSync(folder), ['notes.db'], 'the file was closed');
-        assert.deepEqual(await totals(notes), [1, 1]);
-      }
+      const folder = tempDir();
+      const notes = notesIn(path.join(folder, 'notes.db'));
+      await notes.write(add);
+      const failing = notes.write((sql) => {
+        add(sql);
+        throw new TypeError('a bug');
+      });
+      await assert.rejects(failing, TypeError);
+      const refused = notes.write((sql) => {
+        add(sql);
+        sql.run('insert into notes (id) values (1)');
+      });
+      await assert.rejects(refused, HubError);
+      assert.deepEqual(fs.readdirSync(folder), ['notes.db'], 'the file was closed');
+      assert.deepEqual(await totals(notes), [1, 1]);
     });
 
     it('migrates an older file, and rejects a file from a newer version', async () => {
@@ -170,30 +139,28 @@ if (asked === 'add') {
     });
 
     it('replaces a corrupt file with an empty one', async () => {
-      for (const sqliteBuild of BUILDS) {
-        const at = path.join(tempDir(), 'notes.db');
-        let told = 0;
-        const notes = notesIn(at, sqliteBuild, () => told++);
-        for (let count = 0; count < 20; count++) await notes.write(add);
-        const whole = fs.readFileSync(at);
-        const damages = [
-          Buffer.from('x'.repeat(9_000)),
-          Buffer.concat([whole.subarray(0, 4_096), whole.subarray(9_000)]),
-        ];
-        for (const damage of damages) {
-          fs.writeFileSync(at, damage);
-          await notes.write(add);
-          assert.deepEqual(await totals(notes), [1, 1]);
-          assert.deepEqual(fs.readdirSync(path.dirname(at)), ['notes.db']);
-        }
-        assert.equal(told, damages.length);
+      const at = path.join(tempDir(), 'notes.db');
+      let told = 0;
+      const notes = notesIn(at, () => told++);
+      for (let count = 0; count < 20; count++) await notes.write(add);
+      const whole = fs.readFileSync(at);
+      const damages = [
+        Buffer.from('x'.repeat(9_000)),
+        Buffer.concat([whole.subarray(0, 4_096), whole.subarray(9_000)]),
+      ];
+      for (const damage of damages) {
+        fs.writeFileSync(at, damage);
+        await notes.write(add);
+        assert.deepEqual(await totals(notes), [1, 1]);
+        assert.deepEqual(fs.readdirSync(path.dirname(at)), ['notes.db']);
       }
+      assert.equal(told, damages.length);
     });
 
-    it('loses and duplicates nothing when sixteen processes of both builds write concurrently', async () => {
+    it('loses and duplicates nothing when sixteen processes write concurrently', async () => {
       const at = path.join(tempDir(), 'notes.db');
       const often = scaled(4, 30);
-      const all = Array.from({ length: 16 }, (_, index) => adding(at, BUILDS[index % 2] ?? 'node', often));
+      const all = Array.from({ length: 16 }, () => adding(at, often));
       const wrong: string[] = [];
       for (const { stderr } of all) stderr?.on('data', (data: Buffer) => wrong.push(data.toString('utf8')));
       await Promise.all(all.map((child) => once(child, 'close')));
@@ -205,52 +172,31 @@ if (asked === 'add') {
       const at = path.join(tempDir(), 'notes.db');
       let said = 0;
       for (let kills = 0; kills < scaled(6, 60); kills++) {
-        const child = adding(at, BUILDS[kills % 2] ?? 'node', 1_000);
+        const child = adding(at, 1_000);
         child.stdout?.on('data', (data: Buffer) => (said += data.length));
         await once(child.stdout ?? child, 'data');
         await delay((kills * 7) % 31);
         child.kill('SIGKILL');
         await once(child, 'close');
-        const [notes = 0, sum] = await totals(notesIn(at, BUILDS[(kills >> 1) % 2]));
+        const [notes = 0, sum] = await totals(notesIn(at));
         assert.equal(notes, sum);
         assert.ok(notes >= said && notes <= said + kills + 1, `${said} were confirmed, ${notes} are there`);
       }
     });
 
-    it('keeps a transaction atomic when it is interrupted before any one of its writes', async () => {
+    it("rolls back a killed process's partly written transaction", async () => {
       const at = path.join(tempDir(), 'notes.db');
-      await notesIn(at).write(add);
-      for (const reader of BUILDS) {
-        const [before = 0] = await totals(notesIn(at));
-        // Only the WASM build writes through Node's fs functions.
-        const states = await statesDuring(path.dirname(at), () => notesIn(at, 'wasm').write(add));
-        const counts = new Set<number>();
-        for (const state of states) {
-          const notes = notesIn(path.join(state, 'notes.db'), reader, () => assert.fail('it was damaged'));
-          const [count = 0, sum] = await totals(notes);
-          assert.equal(count, sum);
-          assert.deepEqual(await notes.read((sql) => sql.all('pragma integrity_check')[0]?.['integrity_check']), 'ok');
-          counts.add(count);
-        }
-        assert.deepEqual([...counts], [before, before + 1]);
-      }
-    });
-
-    it("rolls back a killed process's partly written transaction, with either build", async () => {
-      for (const [writer, reader] of [BUILDS, BUILDS.toReversed()]) {
-        const at = path.join(tempDir(), 'notes.db');
-        await notesIn(at).write((sql) => Array.from({ length: 50 }, () => add(sql)));
-        await once(adding(at, writer, 0), 'close');
-        assert.ok(fs.readFileSync(at).includes('yyy'), 'the kill came after a write');
-        const changed = await notesIn(at, reader).read((sql) => sql.all("select id from notes where text like '%y%'"));
-        assert.deepEqual(changed, []);
-      }
+      await notesIn(at).write((sql) => Array.from({ length: 50 }, () => add(sql)));
+      await once(adding(at, 0), 'close');
+      assert.ok(fs.readFileSync(at).includes('yyy'), 'the kill came after a write');
+      const changed = await notesIn(at).read((sql) => sql.all("select id from notes where text like '%y%'"));
+      assert.deepEqual(changed, []);
     });
 
     it('times out on a process that is suspended in a transaction, and explains how to recover (needs /proc)', async function () {
       if (process.platform !== 'linux') this.skip();
       const at = path.join(tempDir(), 'notes.db');
-      const child = adding(at, 'node', 100_000);
+      const child = adding(at, 100_000);
       await once(child.stdout ?? child, 'data');
       const isHeld = async (): Promise<boolean> => {
         child.kill('SIGCONT');
@@ -278,28 +224,26 @@ if (asked === 'add') {
       if (!isRoot || spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=1m', 'tmpfs', disk]).status !== 0)
         return this.skip();
       try {
-        for (const sqliteBuild of BUILDS) {
-          const at = path.join(disk, sqliteBuild, 'notes.db');
-          const notes = notesIn(at, sqliteBuild);
-          await notes.write(add);
-          const ballast = path.join(disk, 'ballast');
-          fs.writeFileSync(ballast, '');
-          try {
-            for (;;) fs.appendFileSync(ballast, 'x'.repeat(4_096));
-          } catch {
-            // The disk is now full.
-          }
-          const isFull = (error: unknown): boolean => error instanceof HubError && error.code === 'disk_full';
-          await assert.rejects(notes.write(add), isFull);
-          assert.deepEqual(await totals(notes), [1, 1], 'reading needs no space');
-          const whole = fs.readFileSync(at);
-          fs.writeFileSync(at, 'damaged', { flag: 'r+' });
-          await assert.rejects(totals(notes), HubError);
-          fs.writeFileSync(at, whole, { flag: 'r+' });
-          fs.rmSync(ballast);
-          await notes.write(add);
-          assert.deepEqual(await totals(notes), [2, 2]);
+        const at = path.join(disk, 'notes.db');
+        const notes = notesIn(at);
+        await notes.write(add);
+        const ballast = path.join(disk, 'ballast');
+        fs.writeFileSync(ballast, '');
+        try {
+          for (;;) fs.appendFileSync(ballast, 'x'.repeat(4_096));
+        } catch {
+          // The disk is now full.
         }
+        const isFull = (error: unknown): boolean => error instanceof HubError && error.code === 'disk_full';
+        await assert.rejects(notes.write(add), isFull);
+        assert.deepEqual(await totals(notes), [1, 1], 'reading needs no space');
+        const whole = fs.readFileSync(at);
+        fs.writeFileSync(at, 'damaged', { flag: 'r+' });
+        await assert.rejects(totals(notes), HubError);
+        fs.writeFileSync(at, whole, { flag: 'r+' });
+        fs.rmSync(ballast);
+        await notes.write(add);
+        assert.deepEqual(await totals(notes), [2, 2]);
       } finally {
         spawnSync('umount', [disk]);
       }
