@@ -30,30 +30,6 @@ inputs:
     description: For update, whether to merge updates from reviewed sources automatically
     default: 'false'
 runs:
-  using: composite
-  steps:
-    # A release contains the built CLI. Any other version is built from source. This step gets no tokens.
-    - name: Build ctx if necessary
-      shell: bash
-      run: |
-        unset ACTIONS_ID_TOKEN_REQUEST_TOKEN
-        test -f "$GITHUB_ACTION_PATH/dist/ctx.js" || node "$GITHUB_ACTION_PATH/scripts/bundle.mjs"
-    - name: Run ctx
-      shell: bash
-      working-directory: ${{ inputs.directory }}
-      env:
-        JOB: ${{ inputs.job }}
-        STRICT: ${{ inputs.strict }}
-        COMMENT: ${{ inputs.comment }}
-        AUTO_MERGE: ${{ inputs.auto-merge }}
-        GITHUB_TOKEN: ${{ inputs.token }}
-        CTX_HUB: ${{ inputs.hub || env.CTX_HUB }}
-        CTX_JOIN: ${{ inputs.hub-token }}
-        CTX_SHARE: ${{ inputs.hub-token }}
-        CTX_SOURCE_TOKEN: ${{ inputs.source-token }}
-      run: |
-        set -- "$JOB"
-        if [ "$STRICT" = true ]; then set -- "$@" --strict; fi
-        if [ "$COMMENT" = false ]; then set -- "$@" --no-comment; fi
-        if [ "$AUTO_MERGE" = true ]; then set -- "$@" --auto-merge; fi
-        exec node "$GITHUB_ACTION_PATH/dist/ctx.js" ci "$@"
+  # The runner has its own Node.js for actions, so the job's PATH doesn't matter, and stays as it is.
+  using: node24
+  main: scripts/action/main.mjs

@@ -10,9 +10,10 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { parse } from 'yaml';
 import type { JobResult } from '../support/code-host/job-machine';
 import {
+  ACTION_MAIN,
   evaluateExpression,
   expandValues,
-  listActionSteps,
+  getInputVariables,
   type Values,
   type Workflow,
 } from '../support/code-host/workflow';
@@ -44,7 +45,7 @@ interface FinishedJob extends JobResult {
 export interface RunnerOptions {
   /** A checkout of the action, for jobs that don't run in act. */
   readonly actionPath: string;
-  /** Whether a repository's jobs run in act. The other jobs run the action's steps directly, which is faster. */
+  /** Whether a repository's jobs run in act. The other jobs run the action's script directly, which is faster. */
   readonly usesAct: (repository: string) => boolean;
 }
 
@@ -200,15 +201,10 @@ async function runDirectly(task: Task, inputs: Values, workspace: string, action
     ...createCleanEnv(home),
     ...getJobVariables(task),
     GITHUB_ACTIONS: 'true',
-    GITHUB_ACTION_PATH: actionPath,
+    ...getInputVariables(inputs, context),
     GITHUB_EVENT_PATH: path.join(home, 'event.json'),
   };
-  let log = '';
-  for (const step of listActionSteps(inputs, context)) {
-    const options = { cwd: path.join(workspace, step.directory), env: { ...env, ...step.env } };
-    const { code, stdout, stderr } = await runProgram(['bash', '-eo', 'pipefail', '-c', step.script], options);
-    log += stdout + stderr;
-    if (code !== 0) return { code, log };
-  }
-  return { code: 0, log };
+  const command = [process.execPath, path.join(actionPath, ACTION_MAIN)];
+  const { code, stdout, stderr } = await runProgram(command, { cwd: workspace, env });
+  return { code, log: stdout + stderr };
 }

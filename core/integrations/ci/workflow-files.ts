@@ -185,7 +185,7 @@ function formatActionsJob(job: ActionsJob, action: string, options: WorkflowOpti
     `    permissions: { ${permissions} }`,
     `    concurrency: ${options.name}-${job.name}-\${{ github.ref }}`,
     '    steps:',
-    '      - uses: actions/checkout@v6',
+    '      - uses: actions/checkout@v7',
     '        with: { persist-credentials: false }',
     `      - uses: ${action}`,
     '        with:',

@@ -1,4 +1,4 @@
-/** Runs a job from a repository's workflow file, including the real steps of our action.yml, as GitHub Actions would. */
+/** Runs a job from a repository's workflow file, including our real action, as GitHub Actions would. */
 
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
@@ -10,7 +10,14 @@ import { gitHubClaims } from '../sign-in/claims';
 import { type FakeHost, type FakePull, type FakeRepository, OWNER_ID } from './fake-host';
 import { toGitHubPull } from './github-api';
 import { JobMachine, type JobResult } from './job-machine';
-import { evaluateExpression, expandValues, listActionSteps, type Values, type Workflow } from './workflow';
+import {
+  ACTION_MAIN,
+  evaluateExpression,
+  expandValues,
+  getInputVariables,
+  type Values,
+  type Workflow,
+} from './workflow';
 
 export interface GitHubRun {
   readonly job: string;
@@ -23,14 +30,6 @@ export interface GitHubRun {
   /** Inputs to add to the action's step. */
   readonly inputs?: Values;
   readonly workflow?: string;
-}
-
-async function runAction(machine: JobMachine, given: Values, context: Values, env: Values): Promise<number | null> {
-  for (const step of listActionSteps(given, context)) {
-    const code = await machine.runScript(step.script, { ...env, ...step.env }, step.directory);
-    if (code !== 0) return code;
-  }
-  return 0;
 }
 
 /**
@@ -87,8 +86,6 @@ export async function runGitHubJob(
   const env = {
     ...(!isFork && job.permissions['id-token'] === 'write' ? grantIdTokens(host, repository, ref, options) : {}),
     GITHUB_ACTIONS: 'true',
-    // The build is already there, so every job shares one installation.
-    GITHUB_ACTION_PATH: path.resolve(CTX, '../..'),
     GITHUB_SERVER_URL: host.serverUrl,
     GITHUB_API_URL: host.apiUrl,
     GITHUB_GRAPHQL_URL: `${host.apiUrl}/graphql`,
@@ -103,7 +100,9 @@ export async function runGitHubJob(
   const [checkout, action, ...others] = job.steps;
   assert.deepEqual([checkout?.uses?.split('@')[0], others], ['actions/checkout', []]);
   const context = { 'github.token': token, ...expandValues(secrets, 'secrets.', {}) };
-  const code = await runAction(machine, { ...action?.with, ...options.inputs }, context, env);
+  const inputs = getInputVariables({ ...action?.with, ...options.inputs }, context);
+  // The build is already there, so every job shares one installation.
+  const code = await machine.run([process.execPath, path.resolve(CTX, '../..', ACTION_MAIN)], { ...env, ...inputs });
   host.tokens.delete(token);
   return { ...machine.finish(code, { ...secrets, token }), summary: fs.readFileSync(env.GITHUB_STEP_SUMMARY, 'utf8') };
 }

@@ -40,9 +40,12 @@ export class JobMachine {
     git(this.workspace, 'checkout', '--quiet', 'FETCH_HEAD');
   }
 
-  async runScript(script: string, env: Readonly<Record<string, string>>, directory = '.'): Promise<number | null> {
-    const options = { cwd: path.join(this.workspace, directory), env: { ...this.env, ...env } };
-    const running = run(['bash', '--noprofile', '--norc', '-eo', 'pipefail', '-c', script], options);
+  runScript(script: string, env: Readonly<Record<string, string>>): Promise<number | null> {
+    return this.run(['bash', '--noprofile', '--norc', '-eo', 'pipefail', '-c', script], env);
+  }
+
+  async run(command: readonly string[], env: Readonly<Record<string, string>>): Promise<number | null> {
+    const running = run(command, { cwd: this.workspace, env: { ...this.env, ...env } });
     running.process.stdin?.end();
     const { code, stdout, stderr } = await running.finished;
     this.log += stdout + stderr;

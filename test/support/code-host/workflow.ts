@@ -9,9 +9,6 @@ export type Values = Readonly<Record<string, string>>;
 interface Step {
   readonly uses?: string;
   readonly with?: Values;
-  readonly run?: string;
-  readonly env?: Values;
-  readonly 'working-directory'?: string;
 }
 
 export interface Workflow {
@@ -21,13 +18,7 @@ export interface Workflow {
 
 interface Action {
   readonly inputs: Record<string, { readonly default?: string }>;
-  readonly runs: { readonly steps: readonly Step[] };
-}
-
-interface ActionStep {
-  readonly script: string;
-  readonly env: Values;
-  readonly directory: string;
+  readonly runs: { readonly main: string };
 }
 
 const ACTION = parse(fs.readFileSync('action.yml', 'utf8')) as Action;
@@ -49,16 +40,15 @@ const expand = (value: unknown, context: Values): string =>
 export const expandValues = (values: object, prefix: string, context: Values): Values =>
   Object.fromEntries(Object.entries(values).map(([name, value]) => [prefix + name, expand(value, context)]));
 
-/** Returns the steps of our action for the inputs that a workflow passes. */
-export function listActionSteps(given: Values, context: Values): ActionStep[] {
+/** The script that a runner starts, relative to the action's folder. */
+export const ACTION_MAIN = ACTION.runs.main;
+
+/** Returns the variables in which a runner passes a workflow's inputs to our action. */
+export function getInputVariables(given: Values, context: Values): Values {
   for (const name of Object.keys(given)) assert.ok(name in ACTION.inputs, `the action has no input named ${name}`);
-  const defaults = Object.fromEntries(
-    Object.entries(ACTION.inputs).map(([name, input]) => [name, input.default ?? '']),
-  );
-  const inputs = expandValues({ ...defaults, ...given }, 'inputs.', context);
-  return ACTION.runs.steps.map((step) => ({
-    script: expand(step.run, inputs),
-    env: expandValues(step.env ?? {}, '', inputs),
-    directory: expand(step['working-directory'] ?? '.', inputs),
-  }));
+  const variables = Object.entries(ACTION.inputs).map(([name, input]): [string, string] => [
+    `INPUT_${name.toUpperCase()}`,
+    expand(given[name] ?? input.default ?? '', context),
+  ]);
+  return Object.fromEntries(variables);
 }

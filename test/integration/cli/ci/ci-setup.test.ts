@@ -7,6 +7,7 @@ import path from 'node:path';
 import { parse } from 'yaml';
 import { planGitLabPipeline } from '../../../support/code-host/gitlab-runner';
 import { formatSqlRule } from '../../../support/code-host/hosted-project';
+import { ACTION_MAIN } from '../../../support/code-host/workflow';
 import { listDocPages } from '../../../support/doc-pages';
 import { commit, git } from '../../../support/git';
 import { nodesOf, textOf } from '../../../support/markdown';
@@ -238,22 +239,21 @@ describe('ctx ci setup (needs Git)', () => {
 
   it(`passes actionlint and shellcheck${hasLinters ? '' : " (they aren't installed)"}`, async function () {
     if (!hasLinters) this.skip();
-    const shop = createRepository({ 'action.yml': fs.readFileSync('action.yml', 'utf8') });
+    const shop = createRepository({ 'action.yml': fs.readFileSync('action.yml', 'utf8'), [ACTION_MAIN]: '' });
     succeeded(await shop.ctx([...SETUP, '--host', 'github', '--auto-merge', "it's here"]));
     succeeded(await shop.ctx([...SETUP, '--host', 'github', '--hub', HUB, 'linked']));
     const documented = listDocPages()
       .flatMap((page) => nodesOf(fs.readFileSync(page, 'utf8'), 'code').map(textOf))
       .filter((text) => /^on:/m.test(text) && /^jobs:/m.test(text));
     assert.ok(documented.length > 0);
-    // actionlint doesn't check the scripts in an action or a GitLab template, so wrap them in a workflow.
-    const { runs } = parse(fs.readFileSync('action.yml', 'utf8')) as { runs: { steps: { run: string }[] } };
+    // actionlint doesn't check the scripts in a GitLab template, so wrap them in a workflow.
     succeeded(await shop.ctx([...SETUP, '--host', 'gitlab']));
     const jobs = (['change', 'main'] as const).flatMap((branch) => [
       ...planGitLabPipeline((file) => readFile(shop, file), { source: 'schedule', branch }).values(),
     ]);
     const scripts = jobs.map((job) => [...(job.before_script ?? []), ...(job.script ?? [])].join('\n'));
     // After GitLab fills in an input, shellcheck sees a comparison of two constants.
-    const steps = [...runs.steps.map(({ run }) => run), ...scripts].map((run) => ({
+    const steps = scripts.map((run) => ({
       run: `# shellcheck disable=SC2050\n${run}`,
     }));
     const generated = path.join(shop.dir, '.github/workflows');
