@@ -53,6 +53,8 @@ for (const [release, checkCount] of [
   ['f6ba083', 39],
   // Replies, erased replies, lost retractions after a restore, hidden entries and guides, and a redacted ADR.
   ['bdfb97d', 43],
+  // Markdown replies, Done marks, chats, salted edits, hides that cover edits, and a hub that awaits its access list.
+  ['34b1301', 24],
 ] as const)
   describe(`data of release ${release}`, () => {
     let releasePorts: (() => void) | undefined;
