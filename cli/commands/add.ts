@@ -73,7 +73,7 @@ async function runAdd(
   if (!isJson) io.stdout(await formatAddition(type, addition, options.share === true, checkout.catalog, io));
   reportRecordChanges(addition, result, io);
   reportDocumentFacts(input, addition, options, io);
-  await warnIfIgnored(paths, [addition.file], io);
+  await warnIfIgnored(paths, [addition.file], { stderr: io.stderr, askGit: checkout.askGit });
 
   const similarEntries = await findSimilarEntries(addition, input.replaces, checkout);
   const showsShortIds = io.stdoutIsTty && similarEntries.length > 0;
@@ -141,8 +141,9 @@ async function writeEntry(
   const formatLabel = options.edit === true ? formatTemplateField : formatOption;
 
   const save = async (text: EditableEntry): Promise<ChangeResult> => {
-    // The files may have changed while the user was typing.
-    checkout.reload();
+    // The files and the branch may have changed while the user was typing. Without --share, a question may follow.
+    if (options.share === true) checkout.keepGitAnswers();
+    else checkout.reload();
     const entry = { ...input, ...text };
     const result =
       adrFolder === undefined

@@ -20,7 +20,7 @@ type SyncIo = Pick<ProgramIo, 'env' | 'stderr' | 'askGit'>;
 
 /** Syncs for as long as it takes, and shows the progress. */
 export async function syncOnce(projectDir: string, io: ProgramIo): Promise<CatchUpResult> {
-  await assertNotTracked(projectPaths(projectDir));
+  await assertNotTracked(projectPaths(projectDir), io.askGit);
   const progress = showProgress(io, 'Receiving');
   return catchUp(projectDir, {
     env: io.env,

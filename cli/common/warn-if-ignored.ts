@@ -7,8 +7,8 @@ import type { ProjectPaths } from '../../core/client/project/project-directory';
 export async function warnIfIgnored(
   paths: ProjectPaths,
   files: readonly string[],
-  io: Pick<ProgramIo, 'stderr'>,
+  io: Pick<ProgramIo, 'stderr' | 'askGit'>,
 ): Promise<void> {
-  const ignoreWarning = await findIgnoredFiles(paths, [...new Set(files)]);
+  const ignoreWarning = await findIgnoredFiles(paths, files, io.askGit);
   if (ignoreWarning !== undefined) io.stderr(`ctx: warning: ${ignoreWarning.problem}. ${ignoreWarning.advice}\n`);
 }

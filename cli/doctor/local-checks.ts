@@ -22,6 +22,7 @@ import { KEY_BYTES, userKeyPath } from '../../core/client/state/signed-file';
 import { formatStaleSource } from '../../core/integrations/import/stale-source';
 import { ABSOLUTE_HOME_ADVICE, describeRelativeHome } from '../../core/machine/files/home-warning';
 import { ctxHome, isMarkedReadOnly, isOpenToOthers } from '../../core/machine/files/platform';
+import { rememberAnswers } from '../../core/machine/git/answers';
 import { findBranchProblem } from '../../core/machine/git/branch-problems';
 import { diagnose } from '../../core/model/context-files/diagnose';
 import { ENTRY_TYPES } from '../../core/model/entry/entry';
@@ -180,9 +181,10 @@ export async function checkGit(paths: ProjectPaths): Promise<CheckResult> {
     const entryFiles = ENTRY_TYPES.flatMap((type) => listContextFiles(paths, type));
     const ignoreWarning = await findIgnoredFiles(paths, [...entryFiles, ...listRuleFiles(paths)]);
     if (ignoreWarning !== undefined) return warningResult(ignoreWarning.problem, ignoreWarning.advice);
-    const branchProblem = await findBranchProblem(paths.root);
+    const askGit = rememberAnswers();
+    const branchProblem = await findBranchProblem(paths.root, askGit);
     if (branchProblem !== undefined) return warningResult(branchProblem.problem, branchProblem.advice);
-    return { ...okResult('no files in .context/hub are tracked'), next: await suggestOneFilePerEntry(paths) };
+    return { ...okResult('no files in .context/hub are tracked'), next: await suggestOneFilePerEntry(paths, askGit) };
   }
   const advice = 'Run "git rm -r --cached .context/hub" and commit the change.';
   return failedResult(`${sanitizeLine(trackedFile)} is tracked, so ctx won't write to .context/hub`, advice, 'config');

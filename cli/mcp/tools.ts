@@ -246,7 +246,7 @@ async function runAddTool(
   const { id, file, line, record } = addedEntry;
 
   const remarks = listRemarks(entry, result, hint).map((remark) => ` ${escapeLine(remark)}`);
-  const ignoreWarning = await findIgnoredFiles(checkout.paths, [file]);
+  const ignoreWarning = await findIgnoredFiles(checkout.paths, [file], checkout.askGit);
   const warning = ignoreWarning === undefined ? '' : ` ${ignoreWarning.problem}. Tell the user.`;
   const similarText = replaces.length > 0 ? '' : await describeSimilarEntries(addedEntry, checkout);
   const label = record?.label;

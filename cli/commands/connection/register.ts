@@ -26,6 +26,7 @@ import { findJoinedHub } from '../../../core/client/state/joined-hubs';
 import { findMainProject } from '../../../core/client/state/worktree-link';
 import type { Env } from '../../../core/machine/files/platform';
 import { readSmallFile } from '../../../core/machine/files/regular-file';
+import { rememberAnswers } from '../../../core/machine/git/answers';
 import { findLocalHub, localAddress } from '../../../core/machine/local-hub/control-client';
 import { defaultDataDir } from '../../../core/machine/local-hub/default-data-dir';
 import { promptSecret } from '../../../core/machine/terminal/process-io';
@@ -153,6 +154,8 @@ async function runRegister(
   const earlierConnection =
     previousConnection ?? (await readPreviousConnection(findMainProject(paths, env) ?? paths, env));
   const defaultNames = await getDefaultNames(paths, env);
+  // The first question follows the prompt for a token, so no answer outlasts a wait for the user.
+  const askGit = io.askGit ?? rememberAnswers();
   const project = flags.project === undefined ? undefined : requireProjectName(flags.project);
   const client = flags.client ?? previousConnection?.client ?? defaultNames.client;
   checkClientName(client);
@@ -160,7 +163,7 @@ async function runRegister(
     project,
     subscription: parseSubscriptionFlags(flags),
     signal,
-    askGit: io.askGit,
+    askGit,
     onNotice: createNoticePrinter(io),
     log: (message: string) => io.stderr(`${message}\n`),
   };
@@ -202,7 +205,7 @@ async function runRegister(
     : registerWithJoinedHub(paths, env, joinedHub, registrationOptions));
 
   // A committed name was already checked against this clone's origin.
-  const isNameConfirmed = project === undefined && (await isProjectFileCommitted(paths));
+  const isNameConfirmed = project === undefined && (await isProjectFileCommitted(paths, askGit));
   printRegistration(result, isNameConfirmed, flags, io);
   const nameWarning = explainWorktreeName(paths, result.connection.project);
   if (nameWarning !== undefined) createNoticePrinter(io)(`${nameWarning.problem} ${nameWarning.advice}`);

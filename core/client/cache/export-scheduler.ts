@@ -84,7 +84,7 @@ export class ExportScheduler {
     this.exportedPosition = position;
     const startCpuUsage = process.cpuUsage();
     const { folder } = this.options;
-    if (!this.hasCheckedGit) await assertNotTracked(folder.project);
+    if (!this.hasCheckedGit) await assertNotTracked(folder.project, folder.askGit);
     this.hasCheckedGit = true;
     await writeExport(folder, this.getSource().cache, types, position).catch((error: unknown) => {
       for (const type of types) this.staleTypes.add(type);

@@ -148,7 +148,7 @@ export async function writeExport(
 ): Promise<void> {
   const paths = folder.project;
   const view = await buildCacheView(folder, connection, cache);
-  await createIgnoredDir(paths, getExportDir(paths));
+  await createIgnoredDir(paths, getExportDir(paths), folder.askGit);
 
   // Any command that receives entries also exports them, so several processes may write at the same time.
   await withLock(joinNormalized(getExportDir(paths), '.lock'), { resourceName: 'the Markdown export' }, async () => {

@@ -137,7 +137,8 @@ export class SyncClient {
   /** @throws HubError if the project's files are unusable */
   private async connect(signal: AbortSignal): Promise<AttemptResult> {
     // Report files that Git tracks by mistake at the start, instead of when the first entry arrives.
-    if (!this.hasCheckedGit) await assertNotTracked(this.connector.folder.project);
+    const { project, askGit } = this.connector.folder;
+    if (!this.hasCheckedGit) await assertNotTracked(project, askGit);
     this.hasCheckedGit = true;
     return this.connector.connect(signal);
   }

@@ -10,10 +10,10 @@ import { toRelativePath } from '../../machine/files/relative-path';
 import { sha256Hex } from '../../machine/files/sha256';
 import { listCommittedFiles, readFileVersions } from '../../machine/git/committed-files';
 import { listTextChanges, listVersionNames, readPatches } from '../../machine/git/file-changes';
-import { hasShallowHistory, listFileVersions, readLastCommit } from '../../machine/git/file-history';
+import { listFileVersions, readLastCommit } from '../../machine/git/file-history';
 import { listMissingBlobs } from '../../machine/git/missing-history';
 import { findRepositoryRoot } from '../../machine/git/repository';
-import { queryHead } from '../../machine/git/revisions';
+import { findSnapshot } from '../../machine/git/snapshot';
 import { ID_PREFIX, parseIdComment } from '../../model/context-files/comments';
 import { isDerivedId } from '../../model/context-files/model';
 import { parseContext } from '../../model/context-files/parse';
@@ -313,12 +313,8 @@ export async function readBranchIds(
   const ids = new Set<string>();
   if (findRepositoryRoot(root) === undefined) return ids;
 
-  // The query fails if the repository has no commits yet or Git isn't installed.
-  const repositoryState = await Promise.all([askGit(hasShallowHistory, root), askGit(queryHead, root)]).catch(
-    onHubError(() => undefined),
-  );
-  if (repositoryState === undefined) return ids;
-  const [isShallow, head] = repositoryState;
+  const { head, isShallow = false } = (await findSnapshot(root, askGit)) ?? {};
+  if (head === undefined) return ids;
   if (isShallow) return undefined;
 
   // A list that was saved without `v2` may be incomplete.

@@ -22,6 +22,7 @@
  * Modules are loaded on demand, because most commands need neither the rule engine nor a connection.
  */
 
+import type { AskGit } from '../../base/ask-git';
 import { HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { rememberAnswers } from '../../machine/git/answers';
@@ -149,6 +150,11 @@ export class Checkout {
   /** Call this after something else has changed the files. */
   reload(): void {
     this.loaded = this.loaded.reload();
+  }
+
+  /** Has Git's answers for the current snapshot, or for all later ones too after {@link keepGitAnswers}. */
+  get askGit(): AskGit {
+    return this.loaded.askGit;
   }
 
   /** Reloads, and from then on asks Git each question only once. Call this when the user has finished typing. */

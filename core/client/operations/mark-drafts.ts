@@ -19,7 +19,6 @@ import {
 import { findGitFailure } from '../../machine/git/git-failure';
 import { readBranchSetting } from '../../machine/git/project-settings';
 import { findRepositoryRoot } from '../../machine/git/repository';
-import { isFileIgnored } from '../../machine/git/working-files';
 import { type EntryType, type PublishedEntry, utf8Length } from '../../model/entry/entry';
 import { REPLACES_MARKER } from '../../model/fields/markers';
 import { isWithdrawal } from '../../model/lifecycle/draft-ends';
@@ -28,6 +27,7 @@ import { isRemoval } from '../../model/lifecycle/verdicts';
 import { findSecret } from '../../model/protocol/secret-scanner';
 import { VIA_NO_FILE } from '../history/provenance';
 import type { EntryVersion } from '../outbox/entry-versions';
+import { areEntriesIgnored } from '../project/ignored-files';
 import { MergedTexts } from '../share-states/drafts';
 import { SharedTexts } from '../share-states/shared-texts';
 import type { Plan, Step } from './change';
@@ -54,26 +54,28 @@ function toDraftName(branch: string | undefined): string {
  * @returns no branch if what is shared from here isn't a draft, and an empty one for a detached commit or an unusable
  * name
  */
-async function findDraftBranch({
-  paths: { root, contextDir },
-  askGit,
-}: LoadedProject): Promise<{ readonly branch?: string; readonly warning?: string | undefined }> {
+async function findDraftBranch(
+  { paths, askGit }: LoadedProject,
+  steps: readonly Step[] = [],
+): Promise<{ readonly branch?: string; readonly warning?: string | undefined }> {
+  const { root } = paths;
   if (findRepositoryRoot(root) === undefined) return {};
-  const [branch, defaultBranch] = await Promise.all([askGit(readCurrentBranch, root), findDefaultBranch(root, askGit)]);
+  const [branch, defaultBranch] = await Promise.all([readCurrentBranch(root, askGit), findDefaultBranch(root, askGit)]);
   if (defaultBranch !== undefined && branch === defaultBranch.name) return {};
 
-  const failure = defaultBranch === undefined ? await askGit(findGitFailure, root) : undefined;
+  const failure = defaultBranch === undefined ? await findGitFailure(root, askGit) : undefined;
   if (failure !== undefined) {
     const warning = formatBranchProblem(toGitProblem(failure));
     return (await isOnDefaultBranchByFiles(root)) ? { warning } : { branch: toDraftName(branch), warning };
   }
 
   // What Git ignores is never merged.
-  if (await isFileIgnored(contextDir, 'DECISIONS.md')) return {};
+  const files = steps.map(({ location }) => location?.file).filter((file) => file !== undefined);
+  if (await areEntriesIgnored(paths, files, askGit)) return {};
   const problem = await findBranchProblem(root, askGit);
   const warning = problem && formatBranchProblem(problem);
   // Without the default branch, its name is still enough to tell that this is another one.
-  if (defaultBranch !== undefined || (await askGit(readBranchSetting, root)) !== undefined)
+  if (defaultBranch !== undefined || (await readBranchSetting(root, askGit)) !== undefined)
     return { branch: toDraftName(branch), warning };
 
   // If a clone fetches every branch and has no default one, its repository may really have only this one.
@@ -137,7 +139,7 @@ async function markMirrored<P extends Plan>(loaded: LoadedProject, plan: P): Pro
   const index = await loaded.readVersions();
   const getVersions = ({ version }: Step) => index.get(version?.id ?? '') ?? [];
   const texts = await SharedTexts.load(loaded.getFolder(), plan.steps.flatMap(getVersions));
-  const { branch = '' } = await findDraftBranch(loaded);
+  const { branch = '' } = await findDraftBranch(loaded, plan.steps);
   const mark = (step: Step): Step => {
     const { version, clearsFlag } = step;
     if (version === undefined) return step;
@@ -171,10 +173,11 @@ function mayBecomeDraft({ type, version, base, takesEffectNow }: Step): boolean 
 class DraftMarker {
   constructor(
     private readonly loaded: LoadedProject,
+    private readonly plan: Plan,
     private readonly texts: SharedTexts,
   ) {}
 
-  private readonly readBranch = lazy(() => findDraftBranch(this.loaded));
+  private readonly readBranch = lazy(() => findDraftBranch(this.loaded, this.plan.steps));
   private readonly openMerged = lazy(() => MergedTexts.open(this.loaded.getFolder(), this.loaded.project));
 
   /** @param versions those that the entry already has */
@@ -231,6 +234,8 @@ class DraftMarker {
   }
 
   private async isMerged(step: Step, content: string, versions: readonly EntryVersion[]): Promise<boolean> {
+    // An entry that was written a moment ago can't have been merged.
+    if (this.plan.isAddition === true && versions.length === 0) return false;
     const mergedTexts = await this.openMerged();
     return (await mergedTexts?.has({ ...step, versions }, content, this.texts)) === true;
   }
@@ -243,7 +248,7 @@ async function markUnmerged<P extends Plan>(loaded: LoadedProject, plan: P): Pro
   const hasEdit = plan.steps.some(({ base }) => base !== undefined);
   const index = hasEdit ? await loaded.readVersions() : undefined;
   const getVersions = ({ base }: Step) => index?.get(base?.id ?? '') ?? [];
-  const marker = new DraftMarker(loaded, await SharedTexts.load(folder, plan.steps.flatMap(getVersions)));
+  const marker = new DraftMarker(loaded, plan, await SharedTexts.load(folder, plan.steps.flatMap(getVersions)));
 
   const steps: Step[] = [];
   for (const step of plan.steps) {

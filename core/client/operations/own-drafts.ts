@@ -52,9 +52,9 @@ class DraftLocator {
     const { askGit } = this.loaded;
     const [main, current, branches, stashes] = await Promise.all([
       findDefaultBranch(root, askGit),
-      askGit(readCurrentBranch, root),
+      readCurrentBranch(root, askGit),
       listBranches(root),
-      askGit(listStashCommits, root),
+      listStashCommits(root, askGit),
     ]);
     return { main, current, branches, stashes };
   });

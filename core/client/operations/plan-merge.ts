@@ -61,7 +61,7 @@ class MergePlanner {
     this.history = loaded.getHistory();
   }
 
-  private readonly isOldCheckout = lazy(() => isBehindDefaultBranch(this.loaded.paths.root));
+  private readonly isOldCheckout = lazy(() => isBehindDefaultBranch(this.loaded.paths.root, this.loaded.askGit));
 
   /** @returns undefined if there is nothing to send, or sending isn't safe */
   async planVersion(item: ProjectItem): Promise<PublishedEntry | undefined> {

@@ -96,7 +96,7 @@ async function buildFile(
     digits: digits ?? listTitleNumbers(1, series)[0]?.toString(),
     stem: getStem(name),
     day: formatLocalDay(now),
-    author: await readAuthorName(root),
+    author: await readAuthorName(root, loaded.askGit),
   };
   const template =
     readTemplate(root, folder, series?.home) ?? (templateZero && readRecordText(root, templateZero.path));

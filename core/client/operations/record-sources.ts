@@ -25,7 +25,7 @@ async function describeSource(loaded: LoadedProject, file: string, isWholeFile: 
     wording: isWholeFile ? hashFileWording(decodeTextFile(bytes) ?? '') : undefined,
   };
   if (findRepositoryRoot(root) === undefined) return source;
-  const [branch, commit] = await Promise.all([loaded.askGit(readCurrentBranch, root), loaded.askGit(findHead, root)]);
+  const [branch, commit] = await Promise.all([readCurrentBranch(root, loaded.askGit), findHead(root, loaded.askGit)]);
   return { ...source, branch: branch ?? 'HEAD', commit };
 }
 

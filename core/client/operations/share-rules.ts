@@ -307,7 +307,7 @@ async function applyToSharedText(
   // Repeating another branch's draft would put its text into effect.
   const texts = await SharedTexts.load(loaded.getFolder(), [newest]);
   const draft = texts.getDraft(newest);
-  if (draft !== undefined && draft !== (await loaded.askGit(readCurrentBranch, loaded.paths.root))) return undefined;
+  if (draft !== undefined && draft !== (await readCurrentBranch(loaded.paths.root, loaded.askGit))) return undefined;
 
   const original = removeEntryComments(sharedText);
   let content = original;

@@ -81,7 +81,7 @@ export async function findPreviousStatus(
     .filter((text) => text !== undefined)
     .filter(({ content }) => getDeclaredStage({ type, content }) !== 'obsolete');
   const hasDrafts = activeTexts.some(({ meta }) => meta?.draft !== undefined);
-  const branch = (hasDrafts ? await folder.askGit(readCurrentBranch, folder.project.root) : undefined) ?? '';
+  const branch = (hasDrafts ? await readCurrentBranch(folder.project.root, folder.askGit) : undefined) ?? '';
   // Ignore other branches' drafts, unless there is no other text.
   const { content: lastCurrentText } =
     activeTexts.findLast(({ meta }) => meta?.draft === undefined || meta.draft === branch) ?? activeTexts.at(-1) ?? {};

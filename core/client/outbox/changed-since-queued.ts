@@ -57,7 +57,7 @@ export class ChangedSinceQueued {
     const committed = await this.readCommitted(version, source, 'HEAD');
     const isEditedHere = this.hasFiles && present !== committed;
     if (!isEditedHere && (await this.isStashed(version, source, queued))) return false;
-    const branch = (await this.askGit(readCurrentBranch, this.root)) ?? 'HEAD';
+    const branch = (await readCurrentBranch(this.root, this.askGit)) ?? 'HEAD';
     if (this.hasFiles && branch === source.branch) return true;
 
     // The user has switched branches, so look at the one that was left.
@@ -89,7 +89,7 @@ export class ChangedSinceQueued {
   }
 
   private async isStashed(version: PublishedEntry, source: QueuedSource, queued: string): Promise<boolean> {
-    for (const stash of await this.askGit(listStashCommits, this.root)) {
+    for (const stash of await listStashCommits(this.root, this.askGit)) {
       // A stash's third parent has the untracked files.
       for (const commit of [stash, `${stash}^3`]) {
         if ((await this.readCommitted(version, source, commit)) === queued) return true;

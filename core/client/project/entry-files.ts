@@ -6,6 +6,7 @@
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
+import type { AskGit } from '../../base/ask-git';
 import { decodeTextFile } from '../../base/decode';
 import { findStrayFiles, isKeptFolder } from '../../integrations/import/stray-entries';
 import { getErrno, toFileError, withFileErrors } from '../../machine/files/file-errors';
@@ -95,8 +96,8 @@ export async function startsWithOneFilePerEntry(paths: ProjectPaths): Promise<bo
 const isNetworkUrl = (url: string): boolean => url.includes(':') && parseRemoteUrl(url) !== undefined;
 
 /** Returns advice to use this layout if the project doesn't yet, and has a remote on the network. */
-export async function suggestOneFilePerEntry(paths: ProjectPaths): Promise<string | undefined> {
-  if (usesOneFilePerEntry(paths) || !(await listRemoteUrls(paths.root)).some(isNetworkUrl)) return undefined;
+export async function suggestOneFilePerEntry(paths: ProjectPaths, askGit?: AskGit): Promise<string | undefined> {
+  if (usesOneFilePerEntry(paths) || !(await listRemoteUrls(paths.root, askGit)).some(isNetworkUrl)) return undefined;
   return (
     'On a code host such as GitHub, two pull requests that each add an entry conflict.\n' +
     'To avoid that, run "ctx init --one-file-per-entry".'

@@ -3,12 +3,14 @@
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
+import type { AskGit } from '../../base/ask-git';
 import { HubError } from '../../base/errors';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { rethrowFileError, toFileError, ignoreErrno } from '../../machine/files/file-errors';
 import { PRIVATE_DIR_MODE, PRIVATE_FILE_MODE } from '../../machine/files/platform';
 import { readRegularFile } from '../../machine/files/regular-file';
 import { toRelativePath } from '../../machine/files/relative-path';
+import { askAfresh } from '../../machine/git/answers';
 import { findRepositoryRoot } from '../../machine/git/repository';
 import { findFirstTrackedFile } from '../../machine/git/working-files';
 import { CONTEXT_DIR, type ProjectPaths } from './project-directory';
@@ -55,11 +57,11 @@ async function hasIgnoreAllFile(dir: string): Promise<boolean> {
  * Creates a private folder with its own ignore file, because a checkout may replace the parent folder's ignore file.
  * @throws HubError `config`
  */
-export async function createIgnoredDir(paths: ProjectPaths, dir: string): Promise<void> {
+export async function createIgnoredDir(paths: ProjectPaths, dir: string, askGit?: AskGit): Promise<void> {
   await createHubDir(paths);
   rejectLinkedFolder(dir);
   if ((await hasIgnoreAllFile(paths.hubDir)) && (await hasIgnoreAllFile(dir))) return;
-  await assertNotTracked(paths);
+  await assertNotTracked(paths, askGit);
   await fsp.mkdir(dir, { recursive: true, mode: PRIVATE_DIR_MODE }).catch(rethrowFileError('create', dir));
   // Don't change the permissions on the parent folder's ignore file, because other users of this working tree read it
   // too.
@@ -72,20 +74,23 @@ export async function createIgnoredDir(paths: ProjectPaths, dir: string): Promis
  * Returns one of the tracked files in `.context/hub`, if there are any. Returns `undefined` if Git is missing or fails,
  * because nothing can be committed in that case.
  */
-export async function findTrackedFile({ contextDir, hubDir }: ProjectPaths): Promise<string | undefined> {
+export async function findTrackedFile(
+  { contextDir, hubDir }: ProjectPaths,
+  askGit: AskGit = askAfresh,
+): Promise<string | undefined> {
   const realContextDir = fs.realpathSync(contextDir);
   const repository = findRepositoryRoot(realContextDir);
   if (repository === undefined) return undefined;
   const folder = toRelativePath(repository, path.join(realContextDir, path.basename(hubDir)));
-  return findFirstTrackedFile(repository, folder);
+  return askGit(findFirstTrackedFile, repository, folder);
 }
 
 /**
  * Call this before writing other projects' entries to disk.
  * @throws HubError `config` if Git would commit them
  */
-export async function assertNotTracked(paths: ProjectPaths): Promise<void> {
-  const trackedFile = await findTrackedFile(paths);
+export async function assertNotTracked(paths: ProjectPaths, askGit?: AskGit): Promise<void> {
+  const trackedFile = await findTrackedFile(paths, askGit);
   if (trackedFile === undefined) return;
   const problem = `Git tracks ${trackedFile} and would commit entries from other projects`;
   const advice = `Run "git rm -r --cached ${CONTEXT_DIR}/hub" in ${paths.root} and commit the change.`;

@@ -85,10 +85,7 @@ function configureDriver(folder: string, mode: 'install' | 'repair'): void {
     const gitProgram = findGit();
     const script = path.join(__dirname, 'ctx.js');
     if (gitProgram === undefined || !fs.existsSync(script)) return;
-    saveMergeDriver(gitProgram, repository, {
-      name: 'entries of .context, one by one',
-      driver: buildDriverCommand(script),
-    });
+    saveMergeDriver(gitProgram, repository, buildDriverCommand(script));
   } catch {
     // Saving can fail if, for example, the repository is read-only for this user.
   }

@@ -16,6 +16,7 @@ import { listMainRemoteUrls } from '../../machine/git/default-branch';
 import { readFolderPrefix } from '../../machine/git/file-history';
 import { MAX_PROJECT_FILE_BYTES, parseProjectFile, PROJECT_FILE } from '../../machine/git/project-settings';
 import { isSameRepository, normalizeRemoteUrl } from '../../machine/git/remote-url';
+import { findSnapshot } from '../../machine/git/snapshot';
 import { requireCheckedOut } from '../../machine/git/sparse-checkout';
 import { normalizeProjectName } from '../../machine/lookup/typed-names';
 import { isProjectName } from '../../model/entry/entry';
@@ -54,7 +55,7 @@ export async function readProjectLocation(
 ): Promise<ProjectLocation> {
   const urls = await listMainRemoteUrls(root, askGit);
   const url = urls.find((candidate) => isSameRepository(record?.origin ?? '', candidate)) ?? urls[0] ?? '';
-  const prefix = await askGit(readFolderPrefix, root).catch(() => '');
+  const prefix = await readFolderPrefix(root, askGit).catch(() => '');
   const folder = prefix.replace(/\/$/, '');
   return {
     origin: toOrigin(url),
@@ -63,7 +64,11 @@ export async function readProjectLocation(
   };
 }
 
-export const isProjectFileCommitted = ({ root }: ProjectPaths): Promise<boolean> => isFileCommitted(root, PROJECT_FILE);
+export async function isProjectFileCommitted({ root }: ProjectPaths, askGit: AskGit = askAfresh): Promise<boolean> {
+  const snapshot = await findSnapshot(root, askGit);
+  if (snapshot === undefined || snapshot.projectBlob === false) return false;
+  return snapshot.projectBlob !== undefined || isFileCommitted(root, PROJECT_FILE);
+}
 
 /** @throws HubError `config` if the file is invalid */
 export async function readProjectFile({ root }: ProjectPaths): Promise<ProjectRecord | undefined> {

@@ -17,7 +17,7 @@ import { type Env, userHome } from '../../machine/files/platform';
 import { readRegularFile } from '../../machine/files/regular-file';
 import { sha256Hex } from '../../machine/files/sha256';
 import { readExcludesFile } from '../../machine/git/config';
-import { listIgnoredPaths } from '../../machine/git/file-history';
+import { listExcludedPaths } from '../../machine/git/file-history';
 import { isGitEnabled } from '../../machine/git/process';
 import { findGitCommonDir, findGitDir, findRepositoryRoot } from '../../machine/git/repository';
 import { CONTEXT_DIR, type ProjectPaths } from '../project/project-directory';
@@ -38,6 +38,8 @@ interface SavedList extends DocumentList {
   /** The files that say what Git ignores. */
   readonly ignoreFiles: readonly string[];
   readonly ignoreDigest: string;
+  /** Whether an ignore rule matches a possible document, so that it matters which files Git tracks. */
+  readonly dependsOnIndex?: boolean;
 }
 
 const SAVED_LISTS = new IndexPart<SavedList>('documents');
@@ -51,6 +53,7 @@ const MAX_DEPTH_IN_HOME = 2;
 const MIN_SLOW_FOLDERS = 50;
 
 const isListed = (name: string): boolean => isPage(name) || isUnreadableDocument(name) || isRecordSetting(name);
+const isSearchedFolder = (name: string): boolean => name.endsWith('/') && !SKIPPED_FOLDERS.has(name.slice(0, -1));
 
 /**
  * Lists the names that matter, with a slash after a folder's.
@@ -74,13 +77,13 @@ const digestNames = (names: readonly string[] | undefined): string => JSON.strin
 const parseDigest = (digest: string): string[] | undefined => (JSON.parse(digest) as string[] | null) ?? undefined;
 
 /**
- * Returns a hash that changes when Git's ignore rules may have. It includes the size of Git's index, because adding a
- * file to Git also stops it from being ignored.
+ * Returns a hash that changes when Git's ignore rules may have.
+ * @param dependsOnIndex includes the size of Git's index, because adding a file to Git also stops it from being ignored
  */
-function digestIgnoreRules(root: string, ignoreFiles: readonly string[]): string {
+function digestIgnoreRules(root: string, ignoreFiles: readonly string[], dependsOnIndex = true): string {
   const repository = findRepositoryRoot(root);
-  const indexSize =
-    repository && fs.statSync(path.join(findGitDir(repository), 'index'), { throwIfNoEntry: false })?.size;
+  const indexFile = dependsOnIndex && repository !== undefined ? path.join(findGitDir(repository), 'index') : undefined;
+  const indexSize = indexFile && fs.statSync(indexFile, { throwIfNoEntry: false })?.size;
   return sha256Hex([repository, isGitEnabled(), indexSize, ...ignoreFiles.map((file) => digestFile(file))].join());
 }
 
@@ -98,15 +101,32 @@ async function listOuterIgnoreFiles(root: string, repository: string, env: Env):
   ];
 }
 
+/** Whether the search could list a file, or enter a folder whose path ends with a slash. */
+function isSearchedPath(file: string): boolean {
+  const names = file.split('/');
+  if (names.some((name) => SKIPPED_FOLDERS.has(name))) return false;
+  return file.endsWith('/') || isListed(names.at(-1) ?? '');
+}
+
+interface IgnoredPaths {
+  readonly ignored: ReadonlySet<string>;
+  readonly dependsOnIndex: boolean;
+}
+
+const NOTHING_IGNORED: IgnoredPaths = { ignored: new Set(), dependsOnIndex: false };
+
 /**
  * Lists the paths that Git ignores. Git also lists a folder that merely has only ignored files so far, followed by
  * those files. Such a folder is dropped here, because a record may still be added to it.
  */
-async function readIgnoredPaths(root: string): Promise<ReadonlySet<string>> {
-  const ignored = await listIgnoredPaths(root);
+async function readIgnoredPaths(root: string): Promise<IgnoredPaths> {
+  const { ignored, tracked } = await listExcludedPaths(root);
   const isFollowedByContents = (name: string, index: number): boolean =>
     name.endsWith('/') && ignored[index + 1]?.startsWith(name) === true;
-  return new Set(ignored.filter((name, index) => !isFollowedByContents(name, index)));
+  return {
+    ignored: new Set(ignored.filter((name, index) => !isFollowedByContents(name, index))),
+    dependsOnIndex: ignored.some(isSearchedPath) || tracked.some(isSearchedPath),
+  };
 }
 
 /** Walks the project's folders. It reuses the saved names of each folder that hasn't been modified since. */
@@ -114,9 +134,10 @@ async function searchTree(root: string, env: Env, saved: SavedList | undefined):
   const savedFolders = new Map(saved?.folders.map((watched) => [watched[0], watched]));
   const isHome = root === path.resolve(userHome(env));
   const repository = isHome ? undefined : findRepositoryRoot(root);
-  const [ignored, ignoreFiles] =
-    repository === undefined
-      ? [new Set<string>(), [] as string[]]
+  const hasCandidates = readNames(root)?.some((name) => isListed(name) || isSearchedFolder(name)) === true;
+  const [{ ignored, dependsOnIndex }, ignoreFiles] =
+    repository === undefined || !hasCandidates
+      ? [NOTHING_IGNORED, [] as string[]]
       : await Promise.all([readIgnoredPaths(root), listOuterIgnoreFiles(root, repository, env)]);
 
   const files: string[] = [];
@@ -139,9 +160,8 @@ async function searchTree(root: string, env: Env, saved: SavedList | undefined):
     for (const name of names ?? []) {
       if (name === '.gitignore') ignoreFiles.push(dir + name);
       if (ignored.has(folder + name)) continue;
-      const isSearchedFolder = name.endsWith('/') && !SKIPPED_FOLDERS.has(name.slice(0, -1));
       if (isListed(name)) files.push(folder + name);
-      else if (isSearchedFolder && depthLeft > 0) visit(folder + name, depthLeft - 1);
+      else if (isSearchedFolder(name) && depthLeft > 0) visit(folder + name, depthLeft - 1);
     }
   };
 
@@ -156,7 +176,8 @@ async function searchTree(root: string, env: Env, saved: SavedList | undefined):
     unreadableFolders,
     folders,
     ignoreFiles,
-    ignoreDigest: digestIgnoreRules(root, ignoreFiles),
+    ignoreDigest: digestIgnoreRules(root, ignoreFiles, dependsOnIndex),
+    dependsOnIndex,
   };
 }
 
@@ -164,7 +185,8 @@ async function searchTree(root: string, env: Env, saved: SavedList | undefined):
 async function updateList(paths: ProjectPaths, env: Env): Promise<DocumentList> {
   const { root } = paths;
   const saved = SAVED_LISTS.read(paths, env);
-  const hasSameRules = saved !== undefined && saved.ignoreDigest === digestIgnoreRules(root, saved.ignoreFiles);
+  const hasSameRules =
+    saved !== undefined && saved.ignoreDigest === digestIgnoreRules(root, saved.ignoreFiles, saved.dependsOnIndex);
   // This is the saved array itself if nothing has changed, a copy if only folders' times have, and otherwise undefined.
   const folders = hasSameRules ? refreshStamps(root, saved.folders, (dir) => digestNames(readNames(dir))) : undefined;
   if (saved !== undefined && folders === saved.folders) return saved;

@@ -24,6 +24,7 @@ import type { RepositoryIdentity } from '../../model/protocol/repository-identit
 import { CERTIFICATE_AUTHORITY, splitTrust, type Trust } from '../../model/protocol/token';
 import { replaceConnection } from '../cache/cache-lifecycle';
 import { startReadMarks } from '../cache/read-marks';
+import { readCachedRepositoryId } from '../history/provenance';
 import { readVersions } from '../outbox/entry-versions';
 import { Outbox } from '../outbox/outbox';
 import type { SharedRecord } from '../outbox/share-ledger';
@@ -274,6 +275,8 @@ async function saveRegistration(
 
   await new Outbox(ensureHubFolder(paths, env)).recordRetracted(retractedRecords);
   await replaceConnection(paths, env, previousConnection, connection);
+  // Save the ID now that Git has found it, so that the first share doesn't walk the history again.
+  await readCachedRepositoryId({ ...ensureHubFolder(paths, env), askGit });
   if (retractedRecords.length > 0) {
     const subject = pluralize(retractedRecords.length, 'entry that was', 'entries that were');
     notify(

@@ -57,7 +57,7 @@ export class EvidenceCache {
 
   private async read(): Promise<CacheContents> {
     const [refs, lines] = await Promise.all([
-      this.folder.askGit(readRefsStamp, this.folder.project.root),
+      readRefsStamp(this.folder.project.root, this.folder.askGit),
       this.file.read().catch(onHubError(() => undefined)),
     ]);
     const [contents] = (lines?.values ?? []) as readonly CacheContents[];

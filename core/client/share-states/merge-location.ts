@@ -234,7 +234,7 @@ export class MergeLocator {
     if (findRepositoryRoot(this.root) === undefined) return undefined;
     const branch = await findDefaultBranch(this.root, this.folder.askGit);
     if (branch === undefined) return undefined;
-    const isShallow = await this.folder.askGit(hasShallowHistory, this.root).catch(onHubError(() => true));
+    const isShallow = await hasShallowHistory(this.root, this.folder.askGit).catch(onHubError(() => true));
     if (isShallow) return undefined;
     const hasProject = await hasCommittedPath(
       this.root,
@@ -249,7 +249,7 @@ export class MergeLocator {
    * parent, which has its untracked files.
    */
   private readonly listOtherRefs = lazy(async (): Promise<readonly string[]> => {
-    const stashes = (await this.folder.askGit(listStashCommits, this.root)).flatMap((commit) => [
+    const stashes = (await listStashCommits(this.root, this.folder.askGit)).flatMap((commit) => [
       commit,
       `${commit}^3`,
     ]);

@@ -81,7 +81,7 @@ async function isRuleBasedOnNewest(
   // has since switched branches or stashed the file.
   const isOnOtherBranch = ({ sha256 }: CommittedRule): boolean =>
     isEdit ? sha256 === newest.sha256 : !branchCommits.some((commit) => commit.sha256 === sha256);
-  const stashes = await folder.askGit(listStashCommits, root);
+  const stashes = await listStashCommits(root, folder.askGit);
   const otherCommits = await listCommits(id, ['--all', ...stashes, '^HEAD']);
   return otherCommits?.some(isOnOtherBranch) !== true;
 }

@@ -304,7 +304,7 @@ export class VersionHistory {
     // A stash with a text that this branch lacks suggests that the user has stashed the file.
     const isMissingHere = (text: CommittedText): boolean => !commits.some((commit) => commit.sha256 === text.sha256);
     const { project } = this.folder;
-    const stashes = await this.askGit(listStashCommits, project.root);
+    const stashes = await listStashCommits(project.root, this.askGit);
     const stashed = stashes.length === 0 ? [] : await this.listCommits(localText, chain, [...stashes, '^HEAD']);
     if (stashed.some(isMissingHere)) return 'older';
 
@@ -325,7 +325,7 @@ export class VersionHistory {
 
   /** Returns the `git log` arguments that leave out the current branch's copies on the remotes. */
   private async excludeRemoteCopy(): Promise<string[]> {
-    const branch = (await this.askGit(readCurrentBranch, this.folder.project.root)) ?? 'HEAD';
+    const branch = (await readCurrentBranch(this.folder.project.root, this.askGit)) ?? 'HEAD';
     return [`--exclude=refs/remotes/*/${branch}`, '--exclude=refs/remotes/*/HEAD'];
   }
 

@@ -114,7 +114,7 @@ function linkOrCopy(sourcePath: string, targetPath: string): void {
 
 /** Creates the hub folder and restores any deleted files from the backup. Call this before writing to the folder. */
 export async function createHubFolder(folder: HubFolder): Promise<void> {
-  await createIgnoredDir(folder.project, folder.dir);
+  await createIgnoredDir(folder.project, folder.dir, folder.askGit);
   for (const signedFile of listBackedUpFiles(folder)) {
     const backupPath = getBackupPath(folder, signedFile);
     if (fs.existsSync(backupPath) && !fs.existsSync(signedFile.file)) linkOrCopy(backupPath, signedFile.file);

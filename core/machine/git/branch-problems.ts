@@ -7,7 +7,7 @@ import { rememberAnswers } from './answers';
 import { type DefaultBranch, findDefaultBranch, listFetchedBranches, readCurrentBranch } from './default-branch';
 import { findGitFailure } from './git-failure';
 import { PROJECT_FILE, readBranchSetting, readSavedBranchSetting } from './project-settings';
-import { readGitLines } from './stream';
+import { readSnapshot } from './snapshot';
 
 export interface BranchProblem {
   readonly problem: string;
@@ -28,9 +28,9 @@ async function findRenamedBranch(
   const { ref, name, remoteUrl } = branch;
   if (remoteUrl === undefined) return undefined;
   const remote = ref.slice('refs/remotes/'.length, -name.length - 1);
-  const refs = new Set(await readGitLines(root, ['for-each-ref', '--format=%(refname)', 'refs/heads', 'refs/remotes']));
-  const fetched = (await listFetchedBranches(root, remoteUrl)).flatMap(({ names }) => names);
-  const current = await askGit(readCurrentBranch, root);
+  const { branches: refs } = await askGit(readSnapshot, root);
+  const fetched = listFetchedBranches(root, remoteUrl).flatMap(({ names }) => names);
+  const current = await readCurrentBranch(root, askGit);
 
   const isSuccessor = (other: string): boolean => {
     if (other === name || !refs.has(`refs/remotes/${remote}/${other}`)) return false;
@@ -60,11 +60,11 @@ export async function findBranchProblem(
   askGit: AskGit = rememberAnswers(),
 ): Promise<BranchProblem | undefined> {
   const [setting, savedSetting, branch] = await Promise.all([
-    askGit(readBranchSetting, root),
+    readBranchSetting(root, askGit),
     readSavedBranchSetting(root),
     findDefaultBranch(root, askGit),
   ]);
-  const failure = branch === undefined ? await askGit(findGitFailure, root) : undefined;
+  const failure = branch === undefined ? await findGitFailure(root, askGit) : undefined;
   if (failure !== undefined) return toGitProblem(failure);
 
   if (setting !== savedSetting) {

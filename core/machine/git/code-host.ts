@@ -79,9 +79,9 @@ export async function findFilesUrl(folder: string, askGit?: AskGit): Promise<str
   const repositoryRoot = findRepositoryRoot(folder);
   if (repositoryRoot === undefined) return undefined;
   return buildFilesUrl({
-    remoteUrl: (await readMainRemoteUrl(repositoryRoot, askGit)) ?? '',
+    remoteUrl: (await readMainRemoteUrl(folder, askGit)) ?? '',
     folder: toRelativePath(repositoryRoot, folder),
     hasPath: toPathTest(repositoryRoot),
-    findBranch: async (acceptsHead) => (acceptsHead ? 'HEAD' : (await findDefaultBranch(repositoryRoot, askGit))?.name),
+    findBranch: async (acceptsHead) => (acceptsHead ? 'HEAD' : (await findDefaultBranch(folder, askGit))?.name),
   });
 }

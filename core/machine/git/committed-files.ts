@@ -39,6 +39,7 @@ export async function readFileVersions(
   root: string,
   batchInput: string,
 ): Promise<{ commit: string; fileText: string }[]> {
+  if (batchInput === '') return [];
   // Git prints this above each version, so it must be text that no file has.
   const boundary = `${randomUUID()}:`;
   const batchOutput = await queryGit(root, ['cat-file', `--batch=${boundary}%(rest)`], batchInput);

@@ -3,13 +3,15 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import type { AskGit } from '../../base/ask-git';
-import { askAfresh } from './answers';
-import { listFetchRefspecs } from './config';
+import { askAfresh, rememberAnswers } from './answers';
+import { listFetchRefspecs, readGitSettings, readRemotes } from './config';
 import { findGitFailure } from './git-failure';
 import { isOtherProject, readBranchSetting, readSavedBranchSetting } from './project-settings';
 import { PLAIN_LOG } from './query';
-import { type BranchFacts, readBranchFiles, readHeadFile } from './ref-files';
+import { type BranchFacts, type BranchRef, readBranchFiles, readHeadFile } from './ref-files';
 import { isWorkingCopyUrl, normalizeRemoteUrl, parseRemoteUrl } from './remote-url';
+import { findGitCommonDir, findGitDir, findRepositoryRoot } from './repository';
+import { findSnapshot } from './snapshot';
 import { readGitLines, tryGit } from './stream';
 
 const USUAL_REMOTES = ['origin', 'upstream'];
@@ -34,8 +36,8 @@ const chooseMainRemote = (remotes: readonly string[]): string | undefined =>
 
 /** Finds the remote that was cloned. In a fork, the default branch is on another one. */
 export async function findMainRemote(cwd: string, askGit: AskGit = askAfresh): Promise<string | undefined> {
-  const remoteUrls = await askGit(readRemoteUrls, cwd);
-  return chooseMainRemote([...remoteUrls.keys()]);
+  const remotes = await readRemotes(cwd, askGit);
+  return chooseMainRemote([...remotes.keys()]);
 }
 
 /**
@@ -43,23 +45,17 @@ export async function findMainRemote(cwd: string, askGit: AskGit = askAfresh): P
  * abbreviation such as `gh:acme/shop`, but it can also replace a complete address with that of one user's mirror.
  */
 export async function listMainRemoteUrls(cwd: string, askGit: AskGit = askAfresh): Promise<readonly string[]> {
-  const remote = await findMainRemote(cwd, askGit);
-  return remote === undefined ? [] : askGit(listUrlsOfRemote, cwd, remote);
-}
-
-async function listUrlsOfRemote(cwd: string, remote: string): Promise<readonly string[]> {
-  const [writtenUrls, rewritten] = await Promise.all([
-    readGitLines(cwd, ['config', '--get-all', `remote.${remote}.url`]),
-    readGitLines(cwd, ['remote', 'get-url', '--', remote]),
-  ]);
-  const [written = ''] = writtenUrls;
-  return parseRemoteUrl(written)?.hostname.includes('.') === true ? [written, ...rewritten] : rewritten;
+  const remotes = await readRemotes(cwd, askGit);
+  const url = remotes.get(chooseMainRemote([...remotes.keys()]) ?? '');
+  if (url === undefined) return [];
+  const isComplete = parseRemoteUrl(url.written)?.hostname.includes('.') === true;
+  return isComplete ? [url.written, url.effective] : [url.effective];
 }
 
 /** Finds the main remote, if the clone fetches only some of its branches. */
 export async function findPartlyFetchedRemote(cwd: string, askGit: AskGit): Promise<string | undefined> {
   const remote = await findMainRemote(cwd, askGit);
-  const refspecs = remote === undefined ? [] : await askGit(listFetchRefspecs, cwd, remote);
+  const refspecs = remote === undefined ? [] : await listFetchRefspecs(cwd, remote, askGit);
   const fetchesAll =
     refspecs.length === 0 || refspecs.some((refspec) => refspec.includes('refs/heads/*') || refspec.includes('refs/*'));
   return fetchesAll ? undefined : remote;
@@ -68,36 +64,15 @@ export async function findPartlyFetchedRemote(cwd: string, askGit: AskGit): Prom
 export const readMainRemoteUrl = async (cwd: string, askGit?: AskGit): Promise<string | undefined> =>
   (await listMainRemoteUrls(cwd, askGit))[0];
 
-async function readRemoteUrls(cwd: string): Promise<ReadonlyMap<string, string>> {
-  const lines = (await readGitLines(cwd, ['remote', '--verbose'])).filter((line) => !line.endsWith(' (push)'));
-  return new Map(
-    lines.map((line) => {
-      const [name = '', url = ''] = line.split('\t');
-      return [name, url.replace(/ \(fetch\).*/, '')];
-    }),
-  );
-}
-
-/** Maps each branch to the ref that it stands for, and to the remote that it tracks. */
-async function readBranchRefs(cwd: string): Promise<BranchFacts['refs']> {
-  const format = '--format=%(refname) %(symref) %(upstream:remotename)';
-  const lines = await readGitLines(cwd, ['for-each-ref', format, 'refs/heads', 'refs/remotes']);
-  return new Map(
-    lines.map((line) => {
-      const [ref = '', symref = '', trackedRemote = ''] = line.split(' ');
-      return [ref, { target: symref || ref, trackedRemote }];
-    }),
-  );
-}
-
 /**
  * Finds the branch that work is merged into. In a fork, `upstream` decides. `defaultBranch` in `.context/project.yml`
  * overrides the remote's choice of branch.
  * @param cwd the project's folder, or the repository's root
  * @returns undefined if the repository doesn't show which branch is the default, as in a single-branch clone
  */
-export async function findDefaultBranch(cwd: string, askGit: AskGit = askAfresh): Promise<DefaultBranch | undefined> {
-  const [facts, settingName] = await Promise.all([readBranchFacts(cwd, askGit), askGit(readBranchSetting, cwd)]);
+export async function findDefaultBranch(cwd: string, askOthers?: AskGit): Promise<DefaultBranch | undefined> {
+  const askGit = rememberAnswers(askOthers);
+  const [facts, settingName] = await Promise.all([readBranchFacts(cwd, askGit), readBranchSetting(cwd, askGit)]);
   const branch = await chooseBranch(cwd, facts, settingName, askGit);
   if (branch === undefined || settingName !== undefined || !isGuess(branch, facts)) return branch;
   // A clone of just the default branch has the remote's HEAD. In a clone of just `develop`, that name proves nothing.
@@ -113,18 +88,19 @@ function isGuess({ ref, name, remoteUrl }: DefaultBranch, { refs, remoteUrls }: 
 
 /** Like {@link findDefaultBranch}, but ignores `defaultBranch`, as a code host does. */
 export const findHostDefaultBranch = async (cwd: string): Promise<DefaultBranch | undefined> =>
-  chooseBranch(cwd, await readBranchFacts(cwd), undefined);
+  chooseBranch(cwd, await readBranchFacts(cwd, rememberAnswers()), undefined);
 
-const readInitialBranchName = (cwd: string): Promise<string | undefined> =>
-  tryGit(cwd, ['config', '--get', 'init.defaultBranch']);
+async function readBranchFacts(cwd: string, askGit: AskGit): Promise<BranchFacts> {
+  const [snapshot, settings] = await Promise.all([findSnapshot(cwd, askGit), askGit(readGitSettings, cwd)]);
+  const refs = new Map<string, BranchRef>();
+  for (const [ref, target] of snapshot?.branches ?? []) {
+    const name = ref.startsWith(LOCAL_PREFIX) ? ref.slice(LOCAL_PREFIX.length) : '';
+    refs.set(ref, { target, trackedRemote: settings.get(`branch.${name}.remote`)?.at(-1) ?? '' });
+  }
 
-async function readBranchFacts(cwd: string, askGit: AskGit = askAfresh): Promise<BranchFacts> {
-  const [refs, remoteUrls, initialName] = await Promise.all([
-    askGit(readBranchRefs, cwd),
-    askGit(readRemoteUrls, cwd),
-    askGit(readInitialBranchName, cwd),
-  ]);
-  return { refs, remoteUrls, initialName };
+  const remoteUrls = new Map<string, string>();
+  for (const [remote, { effective }] of await readRemotes(cwd, askGit)) remoteUrls.set(remote, effective);
+  return { refs, remoteUrls, initialName: settings.get('init.defaultbranch')?.at(-1) };
 }
 
 /** Lists the branch names that the setting may mean. `origin/main` may also mean `main`. */
@@ -192,11 +168,15 @@ export async function findCheckBase(cwd: string): Promise<string | undefined> {
   return isOtherAhead ? otherRef : ref;
 }
 
-const queryHead = (cwd: string): Promise<string | undefined> => tryGit(cwd, ['symbolic-ref', '--quiet', 'HEAD']);
-
 /** @returns undefined for a detached commit, or if neither Git nor its files can tell */
-export const readCurrentBranch = async (cwd: string): Promise<string | undefined> =>
-  ((await queryHead(cwd)) ?? (await readHeadFile(cwd)))?.slice(LOCAL_PREFIX.length);
+export async function readCurrentBranch(cwd: string, askGit: AskGit = askAfresh): Promise<string | undefined> {
+  const snapshot = await findSnapshot(cwd, askGit);
+  if (snapshot === undefined) return (await readHeadFile(cwd))?.slice(LOCAL_PREFIX.length);
+  // A branch without a commit has no ref, so only `symbolic-ref` knows its name.
+  const isUnborn = snapshot.head === undefined;
+  const ref = isUnborn ? await askGit(tryGit, cwd, ['symbolic-ref', '--quiet', 'HEAD']) : snapshot.headRef;
+  return ref?.slice(LOCAL_PREFIX.length);
+}
 
 /** Whether the files in `.git` leave no doubt that the default branch is checked out. */
 export async function isOnDefaultBranchByFiles(cwd: string): Promise<boolean> {
@@ -218,23 +198,30 @@ export async function isOnDefaultBranchByFiles(cwd: string): Promise<boolean> {
 }
 
 /** Whether the default branch is checked out. If Git can't run, the files in `.git` decide. */
-export async function isOnDefaultBranch(cwd: string, askGit: AskGit = askAfresh): Promise<boolean> {
+export async function isOnDefaultBranch(cwd: string, askOthers?: AskGit): Promise<boolean> {
+  const askGit = rememberAnswers(askOthers);
   const defaultBranch = await findDefaultBranch(cwd, askGit);
-  if (defaultBranch !== undefined) return defaultBranch.name === (await askGit(readCurrentBranch, cwd));
-  return (await findGitFailure(cwd)) !== undefined && isOnDefaultBranchByFiles(cwd);
+  if (defaultBranch !== undefined) return defaultBranch.name === (await readCurrentBranch(cwd, askGit));
+  return (await findGitFailure(cwd, askGit)) !== undefined && isOnDefaultBranchByFiles(cwd);
 }
 
 /** Whether the checkout is behind the default branch, or is a single-branch clone of a different branch. */
-export async function isBehindDefaultBranch(cwd: string): Promise<boolean> {
-  const defaultBranch = await findDefaultBranch(cwd);
-  if (defaultBranch === undefined) return (await queryHead(cwd)) !== undefined;
-  return (await readGitLines(cwd, ['rev-list', '--max-count=1', `HEAD..${defaultBranch.ref}`, '--'])).length > 0;
+export async function isBehindDefaultBranch(cwd: string, askOthers?: AskGit): Promise<boolean> {
+  const askGit = rememberAnswers(askOthers);
+  const defaultBranch = await findDefaultBranch(cwd, askGit);
+  const headRef = (await findSnapshot(cwd, askGit))?.headRef;
+  if (defaultBranch === undefined) return headRef !== undefined;
+  if (defaultBranch.ref === headRef) return false;
+  return (
+    (await askGit(readGitLines, cwd, ['rev-list', '--max-count=1', `HEAD..${defaultBranch.ref}`, '--'])).length > 0
+  );
 }
 
 /** Lists the branches that the last fetch brought from a remote, for the main worktree and for this one. */
-export async function listFetchedBranches(cwd: string, remoteUrl: string) {
-  const gitDirs = new Set(await readGitLines(cwd, ['rev-parse', '--git-common-dir', '--git-dir']));
-  const files = [...gitDirs].map((dir) => path.resolve(cwd, dir, 'FETCH_HEAD')).filter((file) => fs.existsSync(file));
+export function listFetchedBranches(cwd: string, remoteUrl: string) {
+  const repository = findRepositoryRoot(cwd);
+  const gitDirs = new Set(repository === undefined ? [] : [findGitCommonDir(repository), findGitDir(repository)]);
+  const files = [...gitDirs].map((dir) => path.join(dir, 'FETCH_HEAD')).filter((file) => fs.existsSync(file));
   return files.map((file) => {
     const names: string[] = [];
     for (const [, name = '', url = ''] of fs.readFileSync(file, 'utf8').matchAll(/\tbranch '(\S+)' of (.*)/g)) {
@@ -259,7 +246,7 @@ export async function readLastFetchTime(cwd: string, { ref, name, remoteUrl }: D
 
   // A clone is logged only for the remote's HEAD, and a fetch that brings nothing new isn't logged at all.
   const remoteHead = `${ref.slice(0, -name.length)}HEAD`;
-  const fetches = await listFetchedBranches(cwd, remoteUrl);
+  const fetches = listFetchedBranches(cwd, remoteUrl);
   const fetchTimes = fetches.filter(({ names }) => names.includes(name)).map(({ timeMs }) => timeMs);
   const logTimes = await Promise.all([
     readSeconds('--format=%ct', ref),

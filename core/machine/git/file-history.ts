@@ -5,30 +5,46 @@ import type { AskGit } from '../../base/ask-git';
 import { type MissingFile, FileHistory } from '../../reading/review/missing-files';
 import { sha256Hex } from '../files/sha256';
 import { askAfresh } from './answers';
-import { isShallowClone } from './process';
 import { queryGit, PLAIN_LOG } from './query';
+import { mayBeInRepository } from './repository';
+import { readSnapshot } from './snapshot';
 import { tryGit } from './stream';
 
 const splitNonEmpty = (text: string, separator: string): readonly string[] =>
   text.split(separator).filter((part) => part !== '');
 
-export const hasShallowHistory = (root: string): Promise<boolean> => isShallowClone((args) => queryGit(root, args));
+export const hasShallowHistory = async (root: string, askGit: AskGit = askAfresh): Promise<boolean> =>
+  (await askGit(readSnapshot, root)).isShallow;
 
 /** Returns the folder's path within the repository, with a trailing `/` unless it is empty. */
-export const readFolderPrefix = async (root: string): Promise<string> =>
-  (await queryGit(root, ['rev-parse', '--show-prefix'])).replace(/\n$/, '');
+export const readFolderPrefix = async (root: string, askGit: AskGit = askAfresh): Promise<string> =>
+  (await askGit(readSnapshot, root)).prefix;
 
 /** Lists non-ignored files relative to `root`. Returns `undefined` if Git isn't installed or there is no repository. */
 export async function listGitFiles(root: string): Promise<readonly string[] | undefined> {
+  if (!mayBeInRepository(root)) return undefined;
   const args = ['ls-files', '--cached', '--others', '--exclude-standard', '-z'];
   const files = await queryGit(root, args).catch(() => undefined);
   return files === undefined ? undefined : [...new Set(splitNonEmpty(files, '\0'))];
 }
 
+const LIST_IGNORED = ['ls-files', '--others', '--ignored', '--exclude-standard', '--directory', '-z'];
+
 /** Lists ignored paths relative to `root`. An ignored folder is listed with a trailing `/`, without its contents. */
 export async function listIgnoredPaths(root: string): Promise<readonly string[]> {
-  const args = ['ls-files', '--others', '--ignored', '--exclude-standard', '--directory', '-z'];
-  return splitNonEmpty(await queryGit(root, args).catch(() => ''), '\0');
+  if (!mayBeInRepository(root)) return [];
+  return splitNonEmpty(await queryGit(root, LIST_IGNORED).catch(() => ''), '\0');
+}
+
+/** Like {@link listIgnoredPaths}, but also lists the files that would be ignored if Git didn't track them. */
+export async function listExcludedPaths(root: string): Promise<Record<'ignored' | 'tracked', readonly string[]>> {
+  const records = splitNonEmpty(await queryGit(root, [...LIST_IGNORED, '--cached', '-t']).catch(() => ''), '\0');
+  // Each path follows a letter and a space. An untracked one has `?` instead of the letter.
+  const toPath = (record: string): string => record.slice('? '.length);
+  return {
+    ignored: records.filter((record) => record.startsWith('?')).map(toPath),
+    tracked: records.filter((record) => !record.startsWith('?')).map(toPath),
+  };
 }
 
 /**
@@ -48,7 +64,7 @@ export async function readFirstCommitDates(
 ): Promise<ReadonlyMap<string, string>> {
   const datesByFile = new Map<string, string>();
   try {
-    const [isShallow, prefix] = await Promise.all([hasShallowHistory(root), readFolderPrefix(root)]);
+    const { isShallow, prefix } = await readSnapshot(root);
     if (isShallow) return datesByFile;
 
     const filesByHistoricalPath = new Map(files.map((file) => [`${prefix}${file}`, file]));
@@ -187,13 +203,10 @@ export async function listRepositoryIds(
   askGit: AskGit = askAfresh,
 ): Promise<readonly string[]> {
   try {
-    const [isShallow, prefix] = await Promise.all([
-      askGit(hasShallowHistory, root),
-      folderPrefix ?? askGit(readFolderPrefix, root),
-    ]);
-    if (isShallow) return [];
-    const rootCommits = (await queryGit(root, ['rev-list', '--max-parents=0', 'HEAD'])).trim().split('\n');
-    return rootCommits.map((commit) => sha256Hex(`${commit} ${prefix}`).slice(0, 16));
+    const { isShallow, head, prefix } = await askGit(readSnapshot, root);
+    if (isShallow || head === undefined) return [];
+    const rootCommits = (await askGit(queryGit, root, ['rev-list', '--max-parents=0', head])).trim().split('\n');
+    return rootCommits.map((commit) => sha256Hex(`${commit} ${folderPrefix ?? prefix}`).slice(0, 16));
   } catch {
     return [];
   }

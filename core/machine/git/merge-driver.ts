@@ -8,14 +8,9 @@ export const hasMergeDriver = async (repository: string): Promise<boolean> =>
   (await queryGit(repository, ['config', '--local', '--get', 'merge.ctx.driver']).catch(() => '')) !== '';
 
 /** @throws the error of `execFileSync` */
-export function saveMergeDriver(
-  gitProgram: string,
-  repository: string,
-  settings: { readonly name: string; readonly driver: string },
-): void {
+export function saveMergeDriver(gitProgram: string, repository: string, command: string): void {
   const options = { cwd: repository, env: buildGitEnvironment(repository), stdio: 'pipe' } as const;
-  for (const [name, value] of Object.entries(settings))
-    runGitSync(gitProgram, ['config', '--local', `merge.ctx.${name}`, value], options);
+  runGitSync(gitProgram, ['config', '--local', 'merge.ctx.driver', command], options);
 }
 
 /** @throws HubError `config` */

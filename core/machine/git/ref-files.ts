@@ -7,7 +7,7 @@ import { userHome } from '../files/platform';
 import { readRegularFile } from '../files/regular-file';
 import { findGitCommonDir, findGitDir, findRepositoryRoot } from './repository';
 
-interface BranchRef {
+export interface BranchRef {
   /** The ref that this one stands for, which is itself unless it is symbolic. */
   readonly target: string;
   readonly trackedRemote: string;

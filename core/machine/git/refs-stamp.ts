@@ -1,15 +1,16 @@
 /** Detects changes to a repository's branches, stashes and history, without reading the history. */
 
 import path from 'node:path';
+import type { AskGit } from '../../base/ask-git';
 import { getFileStamp } from '../files/file-watch';
 import { sha256Hex } from '../files/sha256';
 import { findGitCommonDir, findGitDir, findRepositoryRoot } from './repository';
-import { tryGit } from './stream';
+import { findSnapshot } from './snapshot';
 
 /** Returns a value that changes after a commit, checkout, fetch or stash, and when a branch is deleted. */
-export async function readRefsStamp(cwd: string): Promise<string> {
+export async function readRefsStamp(cwd: string, askGit: AskGit): Promise<string> {
   const repository = findRepositoryRoot(cwd);
-  const refs = repository && (await tryGit(cwd, ['show-ref', '--head']));
+  const refs = repository && (await findSnapshot(cwd, askGit))?.refsHash;
   if (repository === undefined || refs === undefined) return '';
   // Dropping an older stash and deepening a shallow clone change no ref.
   const files = ['logs/refs/stash', 'reftable/tables.list', 'shallow'].map((name) =>

@@ -13,13 +13,13 @@ export const toRemoteId = (url: string, folder: string): string =>
   sha256Hex(`${getOwnerAndName(url)} ${folder}`).slice(0, 16);
 
 export async function readRepositoryIdentity(root: string, askGit: AskGit): Promise<RepositoryIdentity> {
-  const prefix = await askGit(readFolderPrefix, root).catch(() => undefined);
+  const prefix = await readFolderPrefix(root, askGit).catch(() => undefined);
   if (prefix === undefined) return {};
 
   const [repository, url] = await Promise.all([readRepositoryId(root, askGit), readMainRemoteUrl(root, askGit)]);
   // Another checkout's path says nothing about the repository.
   const hasAddress = url !== undefined && !isWorkingCopyUrl(url, root);
   const remote = hasAddress ? toRemoteId(url, prefix.replace(/\/$/, '')) : undefined;
-  if (repository !== undefined || (await askGit(findHead, root)) !== undefined) return { repository, remote };
+  if (repository !== undefined || (await findHead(root, askGit)) !== undefined) return { repository, remote };
   return { remote, has_no_commits: true };
 }

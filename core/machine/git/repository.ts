@@ -10,6 +10,13 @@ export const isRepositoryRoot = (dir: string): boolean => fs.existsSync(path.joi
 export const findRepositoryRoot = (dir: string): string | undefined =>
   [...walkUp(path.resolve(dir))].find(isRepositoryRoot);
 
+/** Whether it is worth asking Git. It follows links, and also accepts a bare repository or one that a variable names. */
+export function mayBeInRepository(dir: string): boolean {
+  if (findRepositoryRoot(dir) !== undefined || process.env['GIT_DIR'] !== undefined) return true;
+  if (!fs.existsSync(dir)) return false;
+  return fs.existsSync(path.join(dir, 'HEAD')) || findRepositoryRoot(fs.realpathSync.native(dir)) !== undefined;
+}
+
 /** Returns the Git directory that contains a worktree's own `HEAD` and index. */
 export function findGitDir(repository: string): string {
   const dotGitPath = path.join(repository, '.git');

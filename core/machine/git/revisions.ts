@@ -1,7 +1,10 @@
 /** Resolves names to commits, and lists branches and commits by their IDs. */
 
+import type { AskGit } from '../../base/ask-git';
 import { onHubError } from '../../base/errors';
+import { askAfresh } from './answers';
 import { PLAIN_LOG, queryGit } from './query';
+import { findSnapshot } from './snapshot';
 import { readGit, readGitLines, tryGit } from './stream';
 
 /** The most stashes to read. It keeps the cost of reading a reflog from growing with the project's age. */
@@ -12,13 +15,11 @@ export const resolveRevision = (cwd: string, revision: string): Promise<string |
   tryGit(cwd, ['rev-parse', '--quiet', '--verify', revision]);
 
 /** @returns undefined before the first commit, or if Git fails */
-export const findHead = (cwd: string): Promise<string | undefined> => tryGit(cwd, ['rev-parse', '--verify', 'HEAD']);
+export const findHead = async (cwd: string, askGit: AskGit = askAfresh): Promise<string | undefined> =>
+  (await findSnapshot(cwd, askGit))?.head;
 
 /** @throws HubError `config` before the first commit, or if Git fails */
 export const requireHead = async (cwd: string): Promise<string> => (await readGit(cwd, ['rev-parse', 'HEAD'])).trim();
-
-/** Like {@link requireHead}, but with the time limit of a query. */
-export const queryHead = async (cwd: string): Promise<string> => (await queryGit(cwd, ['rev-parse', 'HEAD'])).trim();
 
 /** @returns undefined if the commits have no common ancestor, or if Git fails */
 export const findMergeBase = (cwd: string, commits: readonly string[]): Promise<string | undefined> =>
@@ -80,12 +81,8 @@ export const listRefsAtHead = (cwd: string): Promise<string[]> =>
   readGitLines(cwd, ['for-each-ref', '--points-at=HEAD', '--format=%(refname)', 'refs/heads', 'refs/remotes']);
 
 /** Lists all stash commits, because `git log --all` includes only the latest stash. */
-export const listStashCommits = (root: string): Promise<readonly string[]> =>
-  readGitLines(root, [
-    ...PLAIN_LOG,
-    '--walk-reflogs',
-    `--max-count=${MAX_REFLOG_COMMITS}`,
-    '--format=%H',
-    'refs/stash',
-    '--',
-  ]);
+export async function listStashCommits(root: string, askGit: AskGit): Promise<readonly string[]> {
+  if ((await findSnapshot(root, askGit))?.hasStash !== true) return [];
+  const options = ['--walk-reflogs', `--max-count=${MAX_REFLOG_COMMITS}`, '--format=%H'];
+  return askGit(readGitLines, root, [...PLAIN_LOG, ...options, 'refs/stash', '--']);
+}

@@ -2,7 +2,7 @@
 
 import path from 'node:path';
 import { onHubError } from '../../base/errors';
-import { queryGit, runGit } from './query';
+import { runGit } from './query';
 import { readGit, splitNul, tryGit } from './stream';
 
 /** For each path, `git check-ignore --verbose` prints the ignore file, line number, pattern and path. */
@@ -18,16 +18,14 @@ export interface IgnoreMatch {
 /** Lists the given files that Git ignores and doesn't track, each with the pattern that ignores it. */
 export async function listIgnoreMatches(cwd: string, files: readonly string[]): Promise<IgnoreMatch[]> {
   const input = files.map((name) => `${name}\0`).join('');
-  // Git exits with an error if no path is ignored.
-  const output = await queryGit(cwd, ['check-ignore', '--verbose', '--stdin', '-z'], input).catch(onHubError(() => ''));
+  // Git exits with an error if no path is ignored, and stops at a path that leads through a link.
+  const args = ['check-ignore', '--verbose', '--stdin', '-z'];
+  const result = await runGit(cwd, args, { input }).catch(onHubError(() => undefined));
+  const output = result?.stdout.toString() ?? '';
   return [...output.matchAll(IGNORE_RECORD)]
     .map(([, ignoreFile = '', line = '', pattern = '', file = '']) => ({ ignoreFile, line, pattern, file }))
     .filter(({ pattern }) => !pattern.startsWith('!'));
 }
-
-/** @param file a name that can't be taken for an option */
-export const isFileIgnored = async (cwd: string, file: string): Promise<boolean> =>
-  (await tryGit(cwd, ['check-ignore', '--quiet', file])) !== undefined;
 
 /** Lists the non-ignored files that match any of the pathspecs, or none if Git fails. */
 export async function listPathspecFiles(cwd: string, pathspecs: readonly string[]): Promise<string[]> {

@@ -63,7 +63,7 @@ const TABLE_MUTANTS = [
     tests: [HISTORIES],
     grep: 'earlier stash',
     edits: [
-      ['VersionHistory.findBaseAfterOwnVersion', 'this.askGit(listStashCommits, project.root)', 'Promise.resolve([])'],
+      ['VersionHistory.findBaseAfterOwnVersion', 'listStashCommits(project.root, this.askGit)', 'Promise.resolve([])'],
     ],
   },
   {

@@ -11,18 +11,20 @@ import { type CliProject, connect, newProject, succeeded } from '../../../suppor
 import { output } from '../../../support/two-clones';
 
 /** Starts a process, because ctx looks for Git in its own environment. */
-async function listRepeatedQuestions({ dir, env }: CliProject, ...args: string[]): Promise<string[]> {
+async function listQuestions({ dir, env }: CliProject, ...args: string[]): Promise<string[]> {
   const program = path.join(tempDir(), 'git');
   const script = `#!/bin/sh\necho "$*" >> "$0.log"\nexec "${findGitOnPath() ?? ''}" "$@"\n`;
   fs.writeFileSync(program, script, { mode: 0o755 });
   fs.writeFileSync(`${program}.log`, '');
   succeeded(await run([process.execPath, CTX, ...args], { cwd: dir, env: { ...env, CTX_GIT: program } }).finished);
 
-  const lines = fs.readFileSync(`${program}.log`, 'utf8').trim().split('\n');
-  const questions = lines.map((line) => line.replace(/^(?:-c \S+ )+/, ''));
-  const repeats = questions.filter((question, index) => questions.indexOf(question) < index);
-  // This guard runs right before other projects' entries are written, and trusts no earlier answer.
-  return repeats.filter((question) => !/^ls-files .*\.context\/hub$/.test(question));
+  const lines = fs.readFileSync(`${program}.log`, 'utf8').split('\n').slice(0, -1);
+  return lines.map((line) => line.replace(/^(?:-c \S+ )+/, ''));
+}
+
+async function listRepeatedQuestions(project: CliProject, ...args: string[]): Promise<string[]> {
+  const questions = await listQuestions(project, ...args);
+  return questions.filter((question, index) => questions.indexOf(question) < index);
 }
 
 describe('the questions that ctx asks Git (needs Git and a POSIX shell)', () => {
@@ -31,6 +33,26 @@ describe('the questions that ctx asks Git (needs Git and a POSIX shell)', () => 
 
   before(function () {
     if (process.platform === 'win32') this.skip();
+  });
+
+  it('are at most three for a share, on any branch, with and without a remote', async () => {
+    const { bob } = await team.setUp();
+    fs.writeFileSync(path.join(bob.dir, 'README.md'), '# Shop\n');
+    await output(bob, 'init', '--one-file-per-entry');
+    commit(bob);
+    for (const remote of ['with a remote', 'without']) {
+      if (remote === 'without') git(bob, 'remote', 'remove', 'origin');
+      // After a change to the settings or the documents, one command lists the documents again.
+      await output(bob, 'search', 'payment');
+      for (const branch of ['main', 'idea']) {
+        git(bob, 'switch', '-qC', branch);
+        const questions = await listQuestions(bob, ...addDecision(`On ${branch} ${remote}`));
+        assert.ok(questions.length <= 3, `On ${branch} ${remote}:\n${questions.join('\n')}`);
+        commit(bob);
+      }
+    }
+    const drafts = (await team.readStages()).filter((stage) => stage.startsWith('draft'));
+    assert.deepEqual(drafts, ['draft: On idea with a remote', 'draft: On idea without']);
   });
 
   it('are not repeated by a share from a branch, or by the status of its draft', async () => {

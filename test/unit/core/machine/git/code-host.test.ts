@@ -1,6 +1,7 @@
 /** The address of a project's files, from its Git remote. */
 
 import assert from 'node:assert/strict';
+import fs from 'node:fs';
 import path from 'node:path';
 import { findFilesUrl } from '../../../../../core/machine/git/code-host';
 import { git } from '../../../../support/git';
@@ -41,6 +42,7 @@ describe("a project's address on its code host", () => {
   ] as const)
     it(remote, async () => {
       git(root, 'config', 'remote.origin.url', remote);
+      fs.mkdirSync(path.join(root, 'my app'), { recursive: true });
       assert.equal(await findFilesUrl(path.join(root, 'my app')), expected && `${expected}my%20app/`);
     });
 });
