@@ -54,8 +54,6 @@ story('erased notes', function () {
     hub = await startHub({ args: ['--no-rate-limit'] });
     ada = await startProject(await joinTeam(hub, 'ada'), 'shop');
     bob = await startProject(await joinTeam(hub, 'bob'), 'web');
-    // A read waits only a second for the hub, which a busy machine can exceed.
-    for (const { env } of [ada, bob]) env['CTX_WAIT_SECONDS'] = '20';
     visitorToken = (await registerClient(hub, 'visitor')).token;
     for (const id of ['door', 'flagged', 'answered', 'hidden'])
       await ada.print('add', 'learning', `Entry ${id}`, '-m', `About the ${id} one.`, '--id', id, '--share');

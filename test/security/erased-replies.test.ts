@@ -59,8 +59,6 @@ for (const engine of ['one node', ...ENGINES] as const)
       hub = nodes?.all[0].hub ?? (await startHub());
       ada = await startProject(await joinTeam(hub, 'ada'), 'shop');
       bob = await startProject(await joinTeam(hub, 'bob'), 'web');
-      // A read waits only a second for the hub, which a busy machine can exceed.
-      for (const { env } of [ada, bob]) env['CTX_WAIT_SECONDS'] = '20';
       for (const id of ['door', 'flagged', 'hidden'])
         await ada.print('add', 'learning', `Entry ${id}`, '-m', `About the ${id} one.`, '--id', id, '--share');
       await bob.print('flag', 'shop/flagged', 'wrong', 'Ask aspen stoat');

@@ -104,8 +104,7 @@ export class Recording<Values = unknown> {
   /** Opens a user's folder, and creates it if the recording has none. */
   openFolder(user: string, name: string): Folder {
     const home = this.path(`users/${user}`);
-    // A read waits only a second for the hub, which a busy machine can exceed.
-    return openFolder(path.join(home, name), userEnv(home, { ...this.clockEnv, CTX_WAIT_SECONDS: '20' }));
+    return openFolder(path.join(home, name), userEnv(home, this.clockEnv));
   }
 
   /** Like {@link openFolder}, for the helpers that take a project. */

@@ -10,6 +10,10 @@ configureGlobal({ seed: Number(process.env.CTX_SEED ?? 1) });
 for (const name of ['GIT_DIR', 'GIT_WORK_TREE', 'GIT_INDEX_FILE', 'GIT_COMMON_DIR'])
   Reflect.deleteProperty(process.env, name);
 
+// By default, a read waits only a second for the hub, which a busy machine can exceed. This gives it as long as a share.
+// A test of the default deletes the variable from its user's environment.
+process.env.CTX_WAIT_SECONDS = '5';
+
 // Child processes inherit these variables, so they also reach the daemons and hooks that ctx itself starts. Without a
 // shared cache, nearly every process would compile ctx again, because each test has a new home folder.
 process.env.CTX_CODE_CACHE ??= path.join(__dirname, '../../dist-test/code-cache');

@@ -62,7 +62,7 @@ function defineTests(deployment: Deployment): void {
   /** Connects a user's project to one of the nodes. Each command waits until the nodes have the same log. */
   async function join(name: string, project: string, nodeIndex: number): Promise<Folder> {
     const folder = await startProject(await joinTeam(hub.nodes.at(nodeIndex) ?? hub.first, name), project);
-    // A read waits only a second for the hub, which a busy machine can exceed.
+    // After a restore, a command may have to wait for an election.
     folder.env['CTX_WAIT_SECONDS'] = '20';
     return {
       ...folder,

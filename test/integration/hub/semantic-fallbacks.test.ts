@@ -93,6 +93,7 @@ describe('semantic search without a model', () => {
     });
 
     it('gives keyword results and the reason while the hub is frozen or offline', async () => {
+      delete bob.env['CTX_WAIT_SECONDS'];
       if (process.platform !== 'win32') {
         hub.process.process.kill('SIGSTOP');
         assert.match(await search(bob, 'timestamps'), /didn't answer the semantic search in time/);

@@ -53,8 +53,6 @@ describe('taking part with only a browser', function () {
     hub = await startHub({ args: ['--no-rate-limit'] });
     origin = `http://ctx-hub.localhost:${hub.port}`;
     ada = await startProject(await joinTeam(hub, 'ada'), 'shop');
-    // A read waits only a second for the hub, which a busy machine can exceed.
-    ada.env['CTX_WAIT_SECONDS'] = '20';
     const { code } = (await requestLocalHub(hub.dataDir, 'page_code')) as { code: string };
     operator = await openTab();
     await operator.goto(`${origin}/hub#${code}`);

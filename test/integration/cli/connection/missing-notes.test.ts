@@ -25,7 +25,6 @@ story('a cache that lacks notes', function () {
     hub = await startHub();
     ada = await startProject(await joinTeam(hub, 'ada'), 'shop');
     const bob = await startProject(await joinTeam(hub, 'bob'), 'web');
-    for (const { env } of [ada, bob]) env['CTX_WAIT_SECONDS'] = '20';
     await ada.print('add', 'learning', 'Lock the door', '-m', 'Twice.', '--id', 'door', '--share');
     await bob.print('add', 'learning', 'Water the plants', '-m', 'Daily.', '--share');
     await bob.print('flag', 'shop/door', 'wrong', 'Once is enough');

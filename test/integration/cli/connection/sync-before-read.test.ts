@@ -46,6 +46,7 @@ describe('syncing before a read', () => {
     hub = await startHub();
     proxy = await TcpProxy.listen(hub.port);
     own = await newProject('billing');
+    delete own.env['CTX_WAIT_SECONDS'];
     other = await newProject('shop');
     await connect(own, { ...hub, address: proxy.address });
     await connect(other, hub);

@@ -52,8 +52,6 @@ const share = (folder: Folder, id: string, text: string): Promise<string> =>
 /** Calling this again with the same name gives the user another machine. */
 async function join(hub: HubProcess, name: string, project: string): Promise<Folder> {
   const user = await joinTeam(hub, name);
-  // A read waits only a second for the hub, which a busy machine can exceed.
-  user.env['CTX_WAIT_SECONDS'] = '20';
   return startProject(user, project);
 }
 
@@ -221,7 +219,7 @@ describe('For you', function () {
     const connectHal = async (): Promise<Folder> => {
       const project = await newProject('tools');
       await connect(project, hub, ['--client', 'hal@desk']);
-      return openFolder(project.dir, { ...project.env, CTX_WAIT_SECONDS: '20' });
+      return openFolder(project.dir, project.env);
     };
     const hal = await connectHal();
     for (const id of ['first', 'second']) await share(ada, id, `@hal, ${id}.`);
@@ -326,7 +324,6 @@ describe('For you', function () {
 
   it('keeps no copy of a hidden entry in a project whose cache another project has synced', async () => {
     const user = await joinTeam(hub, 'max');
-    user.env['CTX_WAIT_SECONDS'] = '20';
     const idle = await startProject(user, 'stall');
     const active = await startProject(user, 'booth');
     for (const project of [idle, active]) await project.print('connection', 'subscribe', 'decision');

@@ -125,6 +125,7 @@ story("other projects' guides, on a hub on another machine", () => {
     const withWait = (seconds: string): Folder => openFolder(web.cwd, { ...web.env, CTX_WAIT_SECONDS: seconds });
     assert.match(await search(withWait('soon')), /Ignored CTX_WAIT_SECONDS/);
     if (process.platform === 'win32') return;
+    delete web.env['CTX_WAIT_SECONDS'];
     hub.process.process.kill('SIGSTOP');
     const patient = search(withWait('30'));
     // This one starts later, so the first has waited for more than a second when it gives up.

@@ -109,7 +109,7 @@ describe('one search on every surface', () => {
     shop.push();
     succeeded(await hubCommand(hub.dataDir, 'mirror', `file://${shop.remote}`, '--guides', '--yes'));
     const bob = await joinTeam(hub, 'bob');
-    web = await startProject({ ...bob, env: { ...bob.env, CTX_WAIT_SECONDS: '20' } }, 'web');
+    web = await startProject(bob, 'web');
     await web.print('sync');
     ({ token } = await registerClient(hub, 'visitor'));
     page = await visitPage(hub.address, token);

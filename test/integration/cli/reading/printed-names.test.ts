@@ -49,8 +49,6 @@ story('the names that ctx prints, where two series of ADRs share numbers (needs 
     const hub = await startHub();
     ada = await startProject(await joinTeam(hub, 'ada'), 'shop');
     bob = await startProject(await joinTeam(hub, 'bob'), 'web');
-    // A read waits only a second for the hub, which a busy machine can exceed.
-    for (const { env } of [ada, bob]) env['CTX_WAIT_SECONDS'] = '20';
     for (const [file, text] of Object.entries(RECORDS)) {
       fs.mkdirSync(path.dirname(path.join(ada.cwd, file)), { recursive: true });
       fs.writeFileSync(path.join(ada.cwd, file), text);
@@ -202,7 +200,6 @@ describe('the names that ctx prints, where two drafts have the same ADR number (
     bob = openFolder(path.join(user.cwd, '..', 'infra'), user.env);
     git(bob, 'clone', '-q', ada.cwd, '.');
     await bob.print('connection', 'register', '--project', 'infra', '--no-input');
-    for (const { env } of [ada, bob, cy]) env['CTX_WAIT_SECONDS'] = '20';
 
     await shareDraft(bob, 'karpenter', 'Use Karpenter');
     await shareDraft(ada, 'valkey', 'Use Valkey');

@@ -51,8 +51,6 @@ story('replies in search', function () {
     hub = await startHub({ args: ['--no-rate-limit'] });
     ada = await startProject(await joinTeam(hub, 'ada'), 'shop');
     bob = await startProject(await joinTeam(hub, 'bob'), 'web');
-    // A read waits only a second for the hub, which a busy machine can exceed.
-    for (const { env } of [ada, bob]) env['CTX_WAIT_SECONDS'] = '20';
     ({ token } = await registerClient(hub, 'visitor'));
     await share('Paginate with cursors', 'The offset parameter ends on January 15.', 'cursors', '--status', 'proposed');
     await share('Route through one gateway', `${FILLER}It has a bulkhead.`, 'gateway');

@@ -16,6 +16,7 @@ describe('a frozen hub (not run on Windows)', () => {
     hub = await startHub();
     web = await startProject(await joinTeam(hub, 'lena'), 'web');
     await web.print('sync');
+    delete web.env['CTX_WAIT_SECONDS'];
     hub.process.process.kill('SIGSTOP');
   });
   after(async () => {

@@ -25,9 +25,7 @@ story('accepting a proposal (needs a terminal)', function () {
     ada.print('add', 'decision', title, '-m', 'It is time.', '--status', 'Proposed', '--id', id, '--share');
 
   async function join(user: string, project: string): Promise<Folder> {
-    const folder = await startProject(await joinTeam(hub, user), project);
-    folder.env['CTX_WAIT_SECONDS'] = '20';
-    return folder;
+    return startProject(await joinTeam(hub, user), project);
   }
 
   before(async function () {

@@ -43,8 +43,6 @@ story('flags and their answers', () => {
     ada = await startProject(await joinTeam(hub, 'ada'), 'shop');
     bob = await startProject(await joinTeam(hub, 'bob'), 'web');
     cy = await startProject(await joinTeam(hub, 'cy'), 'billing');
-    // A read waits only a second for the hub, which a busy machine can exceed.
-    for (const { env } of [ada, bob, cy]) env['CTX_WAIT_SECONDS'] = '20';
     visitor = await visitPage(hub.address, (await registerClient(hub, 'visitor')).token);
   });
   after(async () => {

@@ -60,8 +60,6 @@ story('replies', function () {
     bob = await startProject(await joinTeam(hub, 'bob'), 'web');
     cy = await startProject(await joinTeam(hub, 'cy'), 'billing');
     dee = await joinTeam(hub, 'dee');
-    // A read waits only a second for the hub, which a busy machine can exceed.
-    for (const { env } of [ada, bob, cy, dee]) env['CTX_WAIT_SECONDS'] = '20';
     visitorToken = (await registerClient(hub, 'visitor')).token;
     await ada.print(
       'add',

@@ -27,7 +27,7 @@ story("a reply's text", function () {
   before(async () => {
     hub = await startHub({ args: ['--no-rate-limit'] });
     ada = await startProject(await joinTeam(hub, 'ada'), 'shop');
-    Object.assign(ada.env, { CTX_WAIT_SECONDS: '20', TMPDIR: tempDir() });
+    ada.env['TMPDIR'] = tempDir();
     await ada.print('add', 'decision', 'Rotate keys', '-m', 'The old key expires.', '--id', 'keys', '--share');
   });
   after(async () => {

@@ -25,7 +25,7 @@ story("a hub's host", () => {
 
   before(async () => {
     const folder = tempDir();
-    home = openFolder(folder, userEnv(folder, { CTX_WAIT_SECONDS: '30' }));
+    home = openFolder(folder, userEnv(folder));
     const args = ['--port', String(await freePort())];
     start = () => startHub({ dataDir: path.join(folder, '.ctx', 'hub-data'), args });
     fs.mkdirSync(path.join(folder, '.ctx'), { mode: 0o700 });

@@ -25,9 +25,7 @@ describe('a hidden entry (needs Git)', function () {
   const readStatus = async (): Promise<string> => (await hubCommand(hub.dataDir, 'status')).stdout;
 
   async function join(name: string, project: string): Promise<Folder> {
-    const folder = await startProject(await joinTeam(hub.first, name), project);
-    folder.env['CTX_WAIT_SECONDS'] = '20';
-    return folder;
+    return startProject(await joinTeam(hub.first, name), project);
   }
 
   async function readServed(): Promise<string> {

@@ -35,7 +35,6 @@ describe('mentions', () => {
     hub = await startHub({ args: ['--no-rate-limit'] });
     ada = await startProject(await joinTeam(hub, 'ada'), 'shop');
     carol = await startProject(await joinTeam(hub, 'carol-diaz'), 'web');
-    carol.env['CTX_WAIT_SECONDS'] = '20';
     await joinTeam(hub, 'carol.wu');
     hostToken = (await registerClient(hub, 'tools', 'hal@desk')).token;
 
@@ -140,7 +139,6 @@ describe('mentions', () => {
     const reneeLi = await joinTeam(hub, 'renee-li');
     const notice = await share(ada, 'Accents fold', 'Is that so, \uFF20Renée? Ask @Иван.');
     assert.equal(notice, 'Mentions renee.\nctx: warning: @иван matches no user on this hub.\n');
-    for (const { env } of [renee, reneeLi]) env['CTX_WAIT_SECONDS'] = '20';
     assert.match(await renee.print('feed'), /mentions you/);
     assert.doesNotMatch(await reneeLi.print('feed'), /mentions you/);
   });
@@ -158,7 +156,7 @@ describe('mentions', () => {
     const invitation = await invited(hub, 'una');
     assert.equal(await share(ada, 'Welcome', '@una, start with the guide.'), 'Mentions una.\n');
     const home = tempDir('ctx-user');
-    const una = openFolder(path.join(home, 'elsewhere'), { ...userEnv(home), CTX_WAIT_SECONDS: '20' });
+    const una = openFolder(path.join(home, 'elsewhere'), userEnv(home));
     await una.print('join', invitation);
     assert.match(await una.print('feed'), /> @una, start with the guide/);
   });
