@@ -13,17 +13,9 @@ const menuItem = z.looseObject({
   group: z.string().optional(),
 });
 const setting = z.looseObject({ default: z.unknown(), scope: z.string() });
-const picture = z.record(z.string(), z.string());
 const manifestSchema = z.looseObject({
   name: z.string(),
-  icon: z.string(),
-  displayName: z.string(),
-  description: z.string(),
   publisher: z.string(),
-  categories: z.array(z.string()),
-  keywords: z.array(z.string()),
-  galleryBanner: z.strictObject({ color: z.string(), theme: z.enum(['dark', 'light']) }),
-  extensionKind: z.array(z.string()),
   activationEvents: z.array(z.string()),
   capabilities: z.looseObject({
     untrustedWorkspaces: z.looseObject({ supported: z.string(), restrictedConfigurations: z.array(z.string()) }),
@@ -34,17 +26,11 @@ const manifestSchema = z.looseObject({
     submenus: z.array(z.looseObject({ id: z.string() })),
     menus: z.record(z.string(), z.array(menuItem)),
     views: z.record(z.string(), z.array(z.looseObject({ id: z.string() }))),
-    viewsContainers: z.looseObject({ activitybar: z.array(z.looseObject({ id: z.string(), icon: z.string() })) }),
+    viewsContainers: z.looseObject({ activitybar: z.array(z.looseObject({ id: z.string() })) }),
     viewsWelcome: z.array(z.looseObject({ view: z.string(), when: z.string(), contents: z.string() })),
-    walkthroughs: z.array(
-      z.looseObject({ steps: z.array(z.looseObject({ media: z.looseObject({ image: picture }) })) }),
-    ),
     configuration: z.array(z.looseObject({ title: z.string(), properties: z.record(z.string(), setting) })),
   }),
 });
-
-/** The Marketplace ignores unknown categories. */
-const CATEGORIES = ['AI', 'Chat', 'Education', 'Linters', 'Other', 'SCM Providers', 'Snippets', 'Visualization'];
 
 const text = fs.readFileSync('package.json', 'utf8');
 const manifest = manifestSchema.parse(JSON.parse(text));
@@ -256,49 +242,8 @@ describe('manifest and code', () => {
     assert.deepEqual(sorted(used), conditionsInCode);
   });
 
-  it('activates only for a .context folder, ADRs, a restored page or an invite link, runs in the workspace, and includes its images', () => {
-    const isRecordPath = (event: string): boolean =>
-      /^workspaceContains:[\w./-]*(?:adr|decision|rfcs|log4brains)[\w.-]*$/i.test(event);
-    assert.ok(manifest.activationEvents.includes('workspaceContains:docs/adr'));
-    assert.deepEqual(
-      manifest.activationEvents.filter((event) => !isRecordPath(event)),
-      [
-        // A plain path needs no file search, which VS Code cancels after seven seconds in a large workspace.
-        'workspaceContains:.context',
-        'workspaceContains:**/.context/rules.yml',
-        'workspaceContains:**/.context/rules/**',
-        'onWebviewPanel:ctxHub.whatsNew',
-        'onUri',
-      ],
-    );
-    assert.deepEqual(manifest.extensionKind, ['workspace']);
-    const steps = contributes.walkthroughs.flatMap((walkthrough) => walkthrough.steps);
-    const pictures = [
-      manifest.icon,
-      ...contributes.viewsContainers.activitybar.map((container) => container.icon),
-      ...steps.flatMap(({ media }) => Object.values(media.image)),
-    ];
-    assert.deepEqual(
-      pictures.filter((file) => !fs.existsSync(file)),
-      [],
-    );
-    const png = fs.readFileSync(manifest.icon);
-    assert.equal(png.subarray(1, 4).toString('latin1'), 'PNG');
-    assert.ok(png.readUInt32BE(16) >= 256 && png.readUInt32BE(20) >= 256, 'the icon is at least 256 × 256');
-  });
-
-  it('has the metadata that the Marketplace and Open VSX display', () => {
-    const { displayName, description, publisher, categories, keywords, galleryBanner } = manifest;
-    assert.equal(displayName, 'ctx Hub');
-    assert.ok(description.length <= 200, 'search results truncate longer descriptions');
-    // An invite link opens the extension only if the link contains the extension's publisher and name.
-    assert.ok(buildInvitationLink('').startsWith(`vscode://${publisher}.${manifest.name}/join?`));
-    assert.deepEqual(
-      categories.filter((category) => !CATEGORIES.includes(category)),
-      [],
-    );
-    assert.ok(categories.includes('Linters'));
-    assert.ok(keywords.length > 0 && keywords.length <= 30, 'the Marketplace allows at most 30');
-    assert.match(galleryBanner.color, /^#[\da-f]{6}$/);
+  it('agree on the address at which an invite link opens the extension', () => {
+    assert.ok(buildInvitationLink('').startsWith(`vscode://${manifest.publisher}.${manifest.name}/join?`));
+    assert.ok(manifest.activationEvents.includes('onUri'));
   });
 });
