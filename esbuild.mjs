@@ -243,19 +243,17 @@ export async function updateProducts() {
   if (builtAt <= lastModified(PRODUCT_SOURCES)) await buildProducts();
 }
 
+const forTests = {
+  ...shared,
+  packages: 'external',
+  // Omit the sources, or every source map would contain most of our code.
+  sourcesContent: false,
+  external: ['vscode'],
+};
+
 /** Bundles each test file into `outdir`, mirroring the folders in test/. Packages stay external. */
 export function bundleTests(files, outdir, plugins = []) {
-  return esbuild.build({
-    ...shared,
-    entryPoints: files,
-    outbase: 'test',
-    outdir,
-    packages: 'external',
-    // Omit the sources, or every source map would contain most of our code.
-    sourcesContent: false,
-    external: ['vscode'],
-    plugins,
-  });
+  return esbuild.build({ ...forTests, entryPoints: files, outbase: 'test', outdir, plugins });
 }
 
 /** The extension host and the extension test runner load these files. */
@@ -265,7 +263,13 @@ const EXTENSION_RUNNERS = ['test/integration/extension/suite/index.ts', 'test/in
 export async function buildTests(files = []) {
   // Delete the old output, or tests that were moved or deleted would still run.
   fs.rmSync('dist-test', { recursive: true, force: true });
-  await bundleTests(files.length > 0 ? files : [...listTests('test'), ...EXTENSION_RUNNERS], 'dist-test');
+  const entryPoints = files.length > 0 ? files : [...listTests('test'), ...EXTENSION_RUNNERS];
+  // Loaded late, so that a Node.js that was built without TypeScript support can still install ctx.
+  const { SharedSources } = await import('./scripts/build/shared-sources.mts');
+  const sources = new SharedSources('dist-test/sources.js');
+  await bundleTests(entryPoints, 'dist-test', [sources.createPlugin()]);
+  const stdin = { contents: sources.formatEntryPoint(), resolveDir: '.' };
+  await esbuild.build({ ...forTests, stdin, outfile: sources.file });
 }
 
 /** Builds the benchmarks and the processes they start into dist-test/bench/. */
