@@ -98,6 +98,17 @@ describe('the test runner', () => {
     assert.match(stdout, /FAILED {2}suite: no result/);
   });
 
+  it("restores V8's flags before a hub writes its code cache, which would otherwise be rejected", async () => {
+    const script = `
+      const { cachedDataVersionTag } = require('node:v8');
+      const atStart = cachedDataVersionTag();
+      require('./test/support/optimize-less.cjs').optimizeLess();
+      console.log(cachedDataVersionTag() === atStart);
+      process.once('exit', () => console.log(cachedDataVersionTag() === atStart));`;
+    const { stdout } = await run([process.execPath, '--eval', script], { cwd: process.cwd() }).finished;
+    assert.equal(stdout, 'false\ntrue\n');
+  });
+
   it('fails a suite that only skips in strict mode', async () => {
     const { stdout } = await runTests([`it.skip('needs a program', () => {});`], { strict: '1' });
     assert.match(stdout, /FAILED {2}suite: none of its tests could run[^]*0 passed, 1 failed, 1 skipped\n$/);
