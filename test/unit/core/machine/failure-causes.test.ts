@@ -19,7 +19,7 @@ describe('the cause of a failure', () => {
       schema: { version: 1, statements: '' },
     });
     return database.write(() => {
-      throw Object.assign(new Error('disk I/O error'), { name: 'SQLite3Error' });
+      throw Object.assign(new Error('disk I/O error'), { code: 'ERR_SQLITE_ERROR' });
     });
   }
 
