@@ -29,7 +29,7 @@ jobs:
         with:
           init-shell: none
           generate-run-shell: false
-      - run: .ci/run --shard ${{ matrix.shard }}/${{ strategy.job-total }}
+      - run: .ci/run --all --shard ${{ matrix.shard }}/${{ strategy.job-total }}
         env:
           CTX_TEST_STRICT: '1'
   test:

@@ -1,5 +1,5 @@
-// The time that each part of `.ci/run` took in a recorded run. Times only balance jobs and shards, and never decide
-// whether a test runs.
+// The time that each part of `.ci/run` took in a recorded run. Times balance jobs and shards, and count toward the
+// run's budget. They never decide whether a test runs.
 
 import fs from 'node:fs';
 import path from 'node:path';
@@ -17,12 +17,12 @@ export const sumSeconds = (parts) => parts.reduce((sum, part) => sum + secondsOf
 
 export const sortLongestFirst = (parts) => parts.toSorted((a, b) => secondsOf(b) - secondsOf(a));
 
-/** Saves the times of a whole run, from the results of its files and suites. */
+/** Saves the recorded times, with new ones for the parts that have just run. */
 export function saveTimes(parts, results) {
   // Rounding up also accounts for loading a file whose tests take no time.
   const measured = new Map(results.map(({ file, name, seconds }) => [file ?? name, Math.ceil(seconds * 5) / 5]));
-  const times = Object.fromEntries(parts.toSorted().map((part) => [part, measured.get(part)]));
+  const times = Object.fromEntries(parts.toSorted().map((part) => [part, measured.get(part) ?? recorded[part]]));
   fs.mkdirSync(path.join(root, path.dirname(LATEST_FILE)), { recursive: true });
   fs.writeFileSync(path.join(root, LATEST_FILE), `${JSON.stringify(times, null, 2)}\n`);
-  console.log(`\nTo balance the shards by this run's times: cp ${LATEST_FILE} ${RECORDED_FILE}`);
+  console.log(`\nTo record this run's times: cp ${LATEST_FILE} ${RECORDED_FILE}`);
 }

@@ -63,7 +63,7 @@ export function chooseChangedTests(base = 'main') {
   const unmatched = files.filter((file) => testsByFile.get(file).length === 0);
   const lines = [
     `Files changed since ${base}: ${files.length}. Test files chosen: ${chosen.size}.`,
-    `Left out, but in .ci/run: lint, types, format, ${describeUnchosenSuites(chosen).join(', ')}.`,
+    `Left out, but in .ci/run --all: lint, types, format, ${describeUnchosenSuites(chosen).join(', ')}.`,
     ...formatList('Some affected tests need a download or take long. To run them', [...commands]),
     ...formatList('No tests were found for these changed files', unmatched),
   ];

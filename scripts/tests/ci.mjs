@@ -1,15 +1,25 @@
 // Called by `.ci/run`: checks the code, and then runs the suites at small scale. Requires root on Linux.
+//   --all             also run the slow tests that main-tier.mts leaves out
 //   --shard <i>/<n>   run only one of n shards, which together run everything once
 //   --list            print the checks and tests instead of running them
 
 import { parseArgs } from 'node:util';
 import { checkNode, ensureTools, isStrict } from '../prepare.mjs';
 import { installFromCondaForge } from '../programs/conda.mjs';
-import { listBuildArgs, listParts, listSuites, printParts, selectShard, withJobs } from '../runner/parts.mjs';
+import {
+  listBuildArgs,
+  listParts,
+  listSuites,
+  printParts,
+  selectParts,
+  selectShard,
+  withJobs,
+} from '../runner/parts.mjs';
 import { failure, print, runStage, runStages, startInBackground } from '../runner/scheduler.mjs';
 import { check, install, prepare, wholeSuite } from '../runner/suites.mjs';
 import { close, fileResults, NOTHING, total } from '../runner/summary.mjs';
-import { saveTimes, sortLongestFirst } from '../runner/times.mjs';
+import { saveTimes, sortLongestFirst, sumSeconds } from '../runner/times.mjs';
+import { BUDGET_SECONDS, isInMainTier } from './main-tier.mts';
 import { CI, listUnscheduledTests } from './plan.mjs';
 
 /** Why the linters for workflows couldn't be installed. */
@@ -32,19 +42,22 @@ const CHECKS = [
 ];
 
 const WHOLE_RUN = [{ name: 'checks', suites: CHECKS, bail: true }, ...CI];
+const MAIN_TIER = selectParts(WHOLE_RUN, isInMainTier);
 
 function readOptions() {
   try {
-    const { shard = '1/1', list } = parseArgs({
-      options: { shard: { type: 'string' }, list: { type: 'boolean' } },
-    }).values;
+    const { values } = parseArgs({
+      options: { all: { type: 'boolean' }, shard: { type: 'string' }, list: { type: 'boolean' } },
+    });
+    const { shard = '1/1', list } = values;
+    const tier = values.all ? WHOLE_RUN : MAIN_TIER;
     const [index, count] = shard.split('/').map(Number);
     if (!/^[1-9]\d*\/\d+$/.test(shard) || index > count)
       throw new Error(`Invalid shard "${shard}". Use one such as 3/8.`);
-    if (count > listParts(WHOLE_RUN).length) throw new Error(`There aren't enough tests for ${count} shards.`);
-    return { plan: count === 1 ? WHOLE_RUN : selectShard(WHOLE_RUN, index, count), list };
+    if (count > listParts(tier).length) throw new Error(`There aren't enough tests for ${count} shards.`);
+    return { plan: count === 1 ? tier : selectShard(tier, index, count), list };
   } catch (error) {
-    console.error(`${error.message}\nUsage: .ci/run [--shard <i>/<n>] [--list]`);
+    console.error(`${error.message}\nUsage: .ci/run [--all] [--shard <i>/<n>] [--list]`);
     return process.exit(64);
   }
 }
@@ -76,14 +89,26 @@ async function runPlan(plan) {
   if (total(results).failed > 0) console.log("\nThe tests didn't run, because a check failed.");
   else {
     results.push(...(await runStages([processes, applications])));
-    if (plan === WHOLE_RUN) saveTimes(parts, [...results, ...fileResults]);
+    saveTimes(listParts(WHOLE_RUN), [...results, ...fileResults]);
   }
   // A shard may get only files that are always skipped. The shard with a suite's longest file proves that it can run.
   const provenElsewhere = listSuites(WHOLE_RUN).filter((suite) => !parts.includes(sortLongestFirst(suite.parts)[0]));
   return close(results, { skippableSuites: provenElsewhere.map(({ name }) => name) });
 }
 
+/** Recorded times give the same verdict on every machine, and before the run has taken too long. */
+function describeOverrun() {
+  const seconds = Math.ceil(sumSeconds(listParts(MAIN_TIER)));
+  if (seconds <= BUDGET_SECONDS) return undefined;
+  return (
+    `The recorded times of .ci/run add up to ${seconds} seconds, and its budget is ${BUDGET_SECONDS}. ` +
+    'Make tests cheaper, or leave more of them to --all in scripts/tests/main-tier.mts.'
+  );
+}
+
 checkNode();
 const { plan, list } = readOptions();
+const overrun = describeOverrun();
 if (list) printParts(plan);
+else if (overrun !== undefined) close([failure(overrun)]);
 else await runPlan(plan);

@@ -1,4 +1,4 @@
-// Defines what `npm test` and `.ci/run` run. campaign.mjs defines the third tier.
+// Defines what `npm test` and `.ci/run --all` run. main-tier.mts and campaign.mjs define the other tiers.
 
 import path from 'node:path';
 import { listTests } from '../build/sources.mjs';
@@ -32,27 +32,26 @@ const CAMPAIGN_ONLY = [
   'fault-injection/floods/',
   'fault-injection/real-clusters/',
   'fault-injection/real-disks/',
-  // Rare faults of a cluster. The Raft simulation covers the same logic in `.ci/run`.
+  // Rare faults of a cluster. The Raft simulation covers the same logic in `.ci/run --all`.
   ...['behind-proxies', 'bootstrap', 'clients-during-failover', 'discarded-entries', 'lost-voter', 'max-nodes'].map(
     (name) => `integration/cluster/${name}.test`,
   ),
-  'integration/postgres/failover.test',
-  // Loads the model five times. `.ci/run` tests it on one hub.
+  // Loads the model five times. `.ci/run --all` tests it on one hub.
   'integration/semantic/engines.test',
-  // Tests that `.ci/run` already runs on another kind of hub or in another browser.
+  // Tests that `.ci/run --all` already runs on another kind of hub or in another browser.
   ...['permissions', 'restore-access'].map((name) => `integration/cluster/${name}.test`),
   ...['failure-modes', 'permissions', 'restore-access'].map((name) => `integration/postgres/${name}.test`),
   'integration/web/firefox.test',
   'integration/web/hub-deployments.test',
-  // `.ci/run` installs the npm package instead.
+  // `.ci/run --all` installs the npm package instead.
   'packaging/install/git-install.test',
   // A benchmark.
   'security/tls-cost.test',
-  // `.ci/run` runs the same jobs against stand-ins for the code hosts.
+  // `.ci/run --all` runs the same jobs against stand-ins for the code hosts.
   'real-forge/',
   // These wait for Prometheus's real delays, and for Keycloak to start.
   'real-services/',
-  // Loads the model. `.ci/run` tests against a stand-in for the proxy.
+  // Loads the model. `.ci/run --all` tests against a stand-in for the proxy.
   'real-proxy/',
 ];
 
@@ -77,9 +76,11 @@ export const SLOW = [
   'unit/core/integrations/import/arbitrary-text',
   'unit/core/integrations/import/replacements',
   'unit/core/machine/cache-db/queries',
+  'unit/core/machine/cache-db/rebuild-cache',
   'unit/core/machine/cache-db/version-links',
   'unit/core/machine/database/database',
   'unit/core/model/context-files/add-inputs',
+  'unit/core/model/context-files/merge-model',
   'unit/core/model/protocol/secret-scanner',
   'unit/core/rules/checks/pattern-options',
   'unit/core/rules/generated-files',
@@ -89,6 +90,7 @@ export const SLOW = [
   'unit/hub/mirror/guides',
   'unit/hub/mirror/limits',
   'unit/hub/mirror/pass',
+  'unit/hub/mirror/private-pages',
   'unit/hub/mirror/upgrade',
   'unit/hub/web-data/entry-index',
   'unit/test-runner',
@@ -106,7 +108,7 @@ function folder(dir, filesPerJob = 10) {
 
 /**
  * Marks a suite that downloads what it needs, so that `--changed` leaves it out.
- * @param download the group in install-programs.mjs that `.ci/run` fetches ahead of time
+ * @param download the group in install-programs.mjs that `.ci/run --all` fetches ahead of time
  */
 const installing = (suite, download) => ({ ...suite, installsPrograms: true, download });
 
@@ -130,7 +132,7 @@ export const CI = [
     minJobs: CORES + 1,
     maxJobs: 3 * CORES,
     suites: [
-      folder('unit', 40),
+      folder('unit', 60),
       folder('integration/conformance'),
       mochaSuite('slow', SLOW, 6),
       mochaSuite('stories', STORIES, 4),
@@ -157,7 +159,8 @@ export const CI = [
     suites: [
       installing(realAgents, 'agents'),
       // A VS Code window costs about a minute of CPU time, so only the campaign runs the other workbench scenarios.
-      extension('workbench', '--only', 'ui', '--files', 'two-windows,unread,rule-diagnostics'),
+      extension('two-windows', '--only', 'ui', '--files', 'two-windows'),
+      extension('workbench', '--only', 'ui', '--files', 'unread,rule-diagnostics'),
       extension('extension', '--only', 'host'),
       installing(web),
       folder('fault-injection/simulation', 2),

@@ -1,4 +1,4 @@
-// `npm test`: runs the quick tests in two minutes. It works in a fresh clone, doesn't require root, and installs nothing
+// `npm test`: runs the quick tests in a minute. It works in a fresh clone, doesn't require root, and installs nothing
 // outside the checkout. usage.mjs lists the ways to choose other tests.
 
 import { build, checkNode, ensureTestPackages } from '../prepare.mjs';
@@ -14,7 +14,8 @@ const OTHER_COMMANDS = `These are the quick tests. To run the rest:
   npm test -- --changed                     The tests that your changes are likely to affect
   npm test -- --only slow,modules,stories   Slow unit and conformance tests, and more scenarios
   npm run test:extension                    The extension, in a real VS Code
-  .ci/run                                   Everything that must pass before a merge (needs root)`;
+  .ci/run                                   The checks and the main tests of every product (needs root)
+  .ci/run --all                             Everything that must pass before a merge (needs root)`;
 
 function chooseSuites(list = '') {
   const names = list.split(',');

@@ -8,6 +8,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import * as ts from 'typescript/ast';
 import { API } from 'typescript/sync';
+import { listCiParts } from '../support/tiers';
 
 const DOCUMENT = fs.readFileSync('docs/hosting/failure-modes.md', 'utf8');
 const TESTING = fs.readFileSync('docs/internals/testing.md', 'utf8');
@@ -64,7 +65,18 @@ function coveredBy(sources: readonly string[]): ReadonlySet<string> {
   return new Set(titles.flatMap((title) => title.match(TEST_ID) ?? []));
 }
 
-const shownBy = (): ReadonlySet<string> => coveredBy(testFiles().map((file) => fs.readFileSync(file, 'utf8')));
+const listIdsIn = (files: readonly string[]): ReadonlySet<string> =>
+  coveredBy(files.map((file) => fs.readFileSync(file, 'utf8')));
+
+/** The failures that every hub's operator must expect, as opposed to those of an optional feature or a rare setup. */
+const MAIN_FAILURE_MODES = {
+  network: [10, 12, 13, 14, 15, 17, 18],
+  storage: [20, 22, 23, 26],
+  cluster: [30, 31, 32],
+  tokens: [40, 41, 42, 43, 45],
+  clocks: [50],
+  diagnosis: [60, 61, 62, 63, 64, 65],
+};
 
 describe('docs/hosting/failure-modes.md', () => {
   const tablesWithIds = DOCUMENT.match(/^\| ID +\|.*\n(?:\|.*\n)+/gm) ?? [];
@@ -78,7 +90,7 @@ describe('docs/hosting/failure-modes.md', () => {
   });
 
   it('every row is covered by a test', () => {
-    const shown = shownBy();
+    const shown = listIdsIn(testFiles());
     assert.deepEqual(
       rows.filter((number) => !shown.has(number)),
       [],
@@ -100,7 +112,7 @@ describe('docs/hosting/failure-modes.md', () => {
     const files = testFiles().filter(
       (file) => path.dirname(file) === path.normalize('test/fault-injection/failure-modes'),
     );
-    const own = [...coveredBy(files.map((file) => fs.readFileSync(file, 'utf8')))].filter((id) => id.startsWith('FM-'));
+    const own = [...listIdsIn(files)].filter((id) => id.startsWith('FM-'));
     assert.ok(own.length > 15);
     assert.deepEqual(
       own.filter((number) => !rows.includes(number)),
@@ -108,7 +120,7 @@ describe('docs/hosting/failure-modes.md', () => {
     );
   });
 
-  it('every guarantee has a test', () => {
+  it('every guarantee and main failure mode has a test in .ci/run', () => {
     const guarantees = [...DOCUMENT.matchAll(/^- \*\*(.+?)\.\*\*/gm)].map(([, title]) => title);
     const covered = coverageTable('Guarantee coverage');
     assert.ok(guarantees.length > 5);
@@ -116,11 +128,13 @@ describe('docs/hosting/failure-modes.md', () => {
       covered.map(([title]) => title),
       guarantees,
     );
-    const shown = shownBy();
+    const parts = listCiParts();
+    const shown = listIdsIn([...parts].filter((part) => part.endsWith('.test.ts')));
+    for (const number of Object.values(MAIN_FAILURE_MODES).flat()) assert.ok(shown.has(`FM-${number}`), `FM-${number}`);
     for (const [title, tests = ''] of covered) {
       for (const name of tests.split(', ')) {
         const file = /^`(test\/.+)`$/.exec(name)?.[1];
-        assert.ok(file === undefined ? shown.has(name) : fs.existsSync(file), `${title}: ${name}`);
+        assert.ok(file === undefined ? shown.has(name) : parts.has(file), `${title}: ${name}`);
       }
     }
   });

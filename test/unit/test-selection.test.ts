@@ -5,6 +5,7 @@ import { execFileSync, spawnSync, type SpawnSyncReturns } from 'node:child_proce
 import fs from 'node:fs';
 import path from 'node:path';
 import { parse } from 'yaml';
+import { BUDGET_SECONDS, listLeftOutParts } from '../../scripts/tests/main-tier.mts';
 import { hasGit, removeTempDirs, tempDir, userEnv } from '../support/processes';
 
 type Script = 'ci' | 'test';
@@ -43,13 +44,14 @@ describe('.ci/run', () => {
 
   it("runs each check and test of a whole run in exactly one of the workflow's shards", () => {
     const workflow = parse(fs.readFileSync('.github/workflows/ci.yml', 'utf8')) as {
-      jobs: { full: { strategy: { matrix: { shard: number[] } } } };
+      jobs: { full: { strategy: { matrix: { shard: number[] } }; steps: { run?: string }[] } };
     };
+    assert.ok(workflow.jobs.full.steps.some(({ run }) => run?.startsWith('.ci/run --all --shard ')));
     const { shard } = workflow.jobs.full.strategy.matrix;
-    const whole = list('.', 'ci');
+    const whole = list('.', 'ci', '--all');
     for (const part of ['lint', 'actionlint', 'extension', MAIN_STORY]) assert.ok(whole.includes(part), part);
     for (const part of whole) assert.ok(!part.startsWith('test/') || fs.existsSync(part), `${part} doesn't exist`);
-    const sharded = shard.flatMap((index) => list('.', 'ci', '--shard', `${index}/${shard.length}`));
+    const sharded = shard.flatMap((index) => list('.', 'ci', '--all', '--shard', `${index}/${shard.length}`));
     assert.deepEqual(sharded.sort(), [...new Set(whole)]);
   });
 
@@ -80,6 +82,30 @@ describe('.ci/run', () => {
       quick.filter((part) => !/^test\/(?:unit|integration\/conformance)\//.test(part)),
       [MAIN_STORY],
     );
+  });
+
+  it('leaves only the listed parts to --all, and keeps the checks, the main job and the first and last release', () => {
+    const main = list('.', 'ci');
+    const leftOut = listLeftOutParts().map((part) => part.replace(/^(.*)\.js$/, 'test/$1.ts'));
+    assert.deepEqual([...main, ...leftOut].sort(), list('.', 'ci', '--all'));
+    const required = [
+      ...['lint', 'types', 'format', 'actionlint', 'tour', 'two-windows'],
+      'test/integration/web/taking-part.test.ts',
+      'test/packaging/install/npm-pack.test.ts',
+      'test/compat/released-data-21d5981.test.ts',
+      'test/compat/released-data-newest.test.ts',
+    ];
+    for (const part of required) assert.ok(main.includes(part), part);
+  });
+
+  it('fails at once if its recorded times exceed its budget', () => {
+    const dir = createCheckout({
+      '.ci/times.json': JSON.stringify({ 'security/long.test.js': BUDGET_SECONDS }),
+      'test/security/long.test.ts': '',
+    });
+    const { status, stdout } = spawnSync(process.execPath, ['scripts/tests/ci.mjs'], { cwd: dir, encoding: 'utf8' });
+    assert.equal(status, 1);
+    assert.match(stdout, /its budget is[^]*\n0 passed, 1 failed\n$/);
   });
 
   it('rejects an invalid shard', () => {

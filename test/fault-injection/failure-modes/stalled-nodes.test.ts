@@ -1,6 +1,6 @@
 /**
  * FM-69: each way in which a node can stall, crossed with each way to use it. The node's clock is moved forward to get
- * past `--max-auth-age`. `.ci/run` tries one way for each engine, and the campaign tries all.
+ * past `--max-auth-age`. `.ci/run --all` tries one way for each engine, and the campaign tries all.
  */
 
 import assert from 'node:assert/strict';

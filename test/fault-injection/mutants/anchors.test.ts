@@ -6,6 +6,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { transformSync } from 'esbuild';
+import { listCiParts } from '../../support/tiers';
 
 interface Mutant {
   readonly name: string;
@@ -80,16 +81,41 @@ describe('every mutant', () => {
     assert.deepEqual(withoutTests, []);
   });
 
-  it('selects a test with its `grep`', async () => {
-    const selections = mutants.flatMap(({ name, tests, grep }) =>
-      grep === undefined ? [] : [{ name, pattern: new RegExp(grep), files: tests.flatMap(listTestFiles) }],
-    );
-    const titles = await listTitles([...new Set(selections.flatMap(({ files }) => files))]);
-    const titlesIn = (file: string): string[] =>
-      titles.filter((title) => title.startsWith(`${file} `)).map((title) => title.slice(file.length + 1));
-    assert.deepEqual(
-      selections.filter(({ pattern, files }) => !files.flatMap(titlesIn).some((title) => pattern.test(title))),
-      [],
-    );
+  describe('has killers', () => {
+    /** The files with a test that the mutant selects. */
+    const killers = new Map<Mutant, string[]>();
+    const listNamesOutside = (tier: ReadonlySet<string>): string[] =>
+      mutants.filter((mutant) => killers.get(mutant)?.some((file) => !tier.has(file))).map(({ name }) => name);
+
+    before(async () => {
+      const searchedFiles = mutants.flatMap(({ tests, grep }) => (grep === undefined ? [] : tests));
+      const titles = await listTitles([...new Set(searchedFiles.flatMap(listTestFiles))]);
+      const titlesByFile = Map.groupBy(titles, (title) => title.slice(0, title.indexOf(' ')));
+      const hasMatch = (file: string, grep: string): boolean =>
+        (titlesByFile.get(file) ?? []).some((title) => new RegExp(grep).test(title.slice(file.length + 1)));
+      for (const mutant of mutants) {
+        const files = mutant.tests.flatMap(listTestFiles);
+        killers.set(
+          mutant,
+          files.filter((file) => mutant.grep === undefined || hasMatch(file, mutant.grep)),
+        );
+      }
+    });
+
+    it('that its `grep` selects', () => {
+      assert.deepEqual(
+        mutants.filter((mutant) => killers.get(mutant)?.length === 0).map(({ name }) => name),
+        [],
+      );
+    });
+
+    it('in .ci/run --all', () => {
+      assert.deepEqual(listNamesOutside(listCiParts('--all')), []);
+    });
+
+    it('in .ci/run, for nine in ten', () => {
+      const names = listNamesOutside(listCiParts());
+      assert.ok(names.length <= mutants.length / 10, `${names.length} of ${mutants.length}:\n${names.join('\n')}`);
+    });
   });
 });
