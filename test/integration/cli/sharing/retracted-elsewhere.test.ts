@@ -1,4 +1,7 @@
-/** Retracted text doesn't return to the hub through a teammate who hasn't received the retraction. */
+/**
+ * Retracted text doesn't return to the hub through a teammate who hasn't received the retraction. More Git histories are
+ * in `test/integration/modules/client/share-states/histories.test.ts`.
+ */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -244,18 +247,16 @@ describe('an entry that was retracted on another machine (needs Git)', () => {
     [1, 'a retracted version'],
     [2, 'the second of two retracted versions'],
   ] as const) {
-    for (const hasSynced of [false, true])
-      it(`rejects an edit of ${name} that arrived only through Git, ${hasSynced ? 'after' : 'before'} a sync`, async () => {
-        const { ada, id } = await pullRetractedEdit(editCount);
-        if (hasSynced) await output(ada, 'sync');
-        edit(ada, 'DECISIONS.md', 'Give up', 'Stop');
-        const { stdout, stderr } = await ada.ctx(['share', '--changed']);
-        assert.match(stdout + stderr, /retracted/i);
-        assert.doesNotMatch(readTexts(), /1234/);
-        edit(ada, 'DECISIONS.md', ' The code is 1234.', '');
-        await output(ada, 'share', '--id', id, '--replace');
-        assert.match(readTexts(), /Stop \w+ thirty/);
-      });
+    it(`rejects an edit of ${name} that arrived only through Git, before a sync`, async () => {
+      const { ada, id } = await pullRetractedEdit(editCount);
+      edit(ada, 'DECISIONS.md', 'Give up', 'Stop');
+      const { stdout, stderr } = await ada.ctx(['share', '--changed']);
+      assert.match(stdout + stderr, /retracted/i);
+      assert.doesNotMatch(readTexts(), /1234/);
+      edit(ada, 'DECISIONS.md', ' The code is 1234.', '');
+      await output(ada, 'share', '--id', id, '--replace');
+      assert.match(readTexts(), /Stop \w+ thirty/);
+    });
 
     it(`does not take a return to ${name} for an edit of its correction`, async () => {
       const { ada, id } = await pullRetractedEdit(editCount);
@@ -306,48 +307,43 @@ describe('an entry that was retracted on another machine (needs Git)', () => {
     assert.match(await output(ada, 'status'), /: up to date$/m);
   });
 
-  for (const name of ['the author', 'a later clone'] as const)
-    it(`is not shared by ${name} after a revert, and neither is an edit of it, unless that is deliberate`, async () => {
-      const { ada, remote, id } = await setUp();
-      await output(ada, 'retract', id);
-      edit(ada, 'DECISIONS.md', 'thirty seconds', 'a while');
-      await output(ada, 'share', '--id', id);
-      // The last commit still has the retracted text, but this is an edit of the correction.
-      edit(ada, 'DECISIONS.md', 'a while', 'a moment');
-      await output(ada, 'share', '--changed');
-      assert.match(readTexts(), /a moment/);
-      commit(ada);
-      git(ada, 'revert', '--no-edit', 'HEAD');
-      git(ada, 'push', '-q');
-      const user = name === 'the author' ? ada : clone(remote);
-      if (user !== ada) await connect(user, hub, ['--client', `cy@shop${count}`]);
-      await output(user, 'sync');
-      const assertKeptBack = async (args: readonly string[], message: RegExp): Promise<void> => {
-        const { stdout, stderr } = await user.ctx([...args]);
-        assert.doesNotMatch(readTexts(), /thirty/, args.join(' '));
-        assert.match(stdout + stderr, message);
-        assert.doesNotMatch(stdout + stderr, /Merge or rebase/);
-      };
+  it('is not shared by a later clone after a revert, and neither is an edit of it, unless that is deliberate', async () => {
+    const { ada, remote, id } = await setUp();
+    await output(ada, 'retract', id);
+    edit(ada, 'DECISIONS.md', 'thirty seconds', 'a while');
+    await output(ada, 'share', '--id', id);
+    commit(ada);
+    git(ada, 'revert', '--no-edit', 'HEAD');
+    git(ada, 'push', '-q');
+    const user = clone(remote);
+    await connect(user, hub, ['--client', `cy@shop${count}`]);
+    await output(user, 'sync');
+    const assertKeptBack = async (args: readonly string[], message: RegExp): Promise<void> => {
+      const { stdout, stderr } = await user.ctx([...args]);
+      assert.doesNotMatch(readTexts(), /thirty/, args.join(' '));
+      assert.match(stdout + stderr, message);
+      assert.doesNotMatch(stdout + stderr, /Merge or rebase/);
+    };
 
-      await assertKeptBack(['share', '--merged'], /Retracted text is back/);
-      await assertKeptBack(['share', '--id', id], /This text was retracted/);
-      await assertKeptBack(['share', '--id', id, '--replace'], /This text was retracted/);
-      await assertKeptBack(['review', 'confirm', id], /was retracted, so this change wasn't shared/);
+    await assertKeptBack(['share', '--merged'], /Retracted text is back/);
+    await assertKeptBack(['share', '--id', id], /This text was retracted/);
+    await assertKeptBack(['share', '--id', id, '--replace'], /This text was retracted/);
+    await assertKeptBack(['review', 'confirm', id], /was retracted, so this change wasn't shared/);
 
-      edit(user, 'DECISIONS.md', 'Give up', 'Stop');
-      await assertKeptBack(['status'], /^Retracted.* --replace\n.*Payment timeout/m);
-      await assertKeptBack(['share', '--changed'], /^Retracted/m);
-      commit(user);
-      await assertKeptBack(['share', '--merged'], /^Retracted/m);
-      await assertKeptBack(['share', '--id', id], /was retracted.*--replace/s);
+    edit(user, 'DECISIONS.md', 'Give up', 'Stop');
+    await assertKeptBack(['status'], /^Retracted.* --replace\n.*Payment timeout/m);
+    await assertKeptBack(['share', '--changed'], /^Retracted/m);
+    commit(user);
+    await assertKeptBack(['share', '--merged'], /^Retracted/m);
+    await assertKeptBack(['share', '--id', id], /was retracted.*--replace/s);
 
-      edit(user, 'DECISIONS.md', 'thirty seconds', 'a minute');
-      await output(user, 'share', '--id', id, '--replace');
-      commit(user);
-      edit(user, 'DECISIONS.md', 'a minute', 'two minutes');
-      await output(user, 'share', '--changed');
-      assert.match(readTexts(), /two minutes/);
-    });
+    edit(user, 'DECISIONS.md', 'thirty seconds', 'a minute');
+    await output(user, 'share', '--id', id, '--replace');
+    commit(user);
+    edit(user, 'DECISIONS.md', 'a minute', 'two minutes');
+    await output(user, 'share', '--changed');
+    assert.match(readTexts(), /two minutes/);
+  });
 
   for (const name of ['the author', 'a later clone'] as const)
     it(`is retired by ${name} without an edit of the retracted text that was committed before its deletion`, async () => {
@@ -389,22 +385,6 @@ describe('an entry that was retracted on another machine (needs Git)', () => {
     edit(bob, 'DECISIONS.md', ' The code is 1234.', '');
     await output(bob, 'share', '--id', id, '--replace');
     assert.match(readTexts(), /Stop after thirty/);
-  });
-
-  it('shares an edit of the correction after the merge of a branch that still had the retracted text', async () => {
-    const { ada, id } = await setUp();
-    git(ada, 'switch', '-q', '-c', 'old');
-    await output(ada, 'add', 'decision', 'Use queues', '-m', 'They absorb peaks.');
-    commit(ada);
-    git(ada, 'switch', '-q', 'main');
-    await output(ada, 'retract', id);
-    edit(ada, 'DECISIONS.md', 'thirty seconds', 'a while');
-    await output(ada, 'share', '--id', id);
-    commit(ada);
-    git(ada, 'merge', '-q', '--no-edit', 'old');
-    edit(ada, 'DECISIONS.md', 'a while', 'a moment');
-    await output(ada, 'share', '--changed');
-    assert.match(readTexts(), /a moment/);
   });
 
   it('promises no pull either if the default branch has reverted to text that was never retracted', async () => {

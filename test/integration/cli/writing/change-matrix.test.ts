@@ -26,8 +26,6 @@ import { replacingEditor } from '../../../support/text-editor';
 /** Bob hasn't received what Ada did in the first three. */
 const CONDITIONS = ['retracted', 'behind', 'diverged', 'queued', 'private', 'missing', 'shared'] as const;
 type Condition = (typeof CONDITIONS)[number];
-/** The conditions in which the options that a surface passes make a difference. */
-const BASIC_CONDITIONS: readonly Condition[] = ['retracted', 'behind', 'private', 'shared'];
 
 /** What a row may do in Bob's folder. Each function adds what Bob is told to his output. */
 interface Bob {
@@ -55,6 +53,15 @@ interface Row {
   readonly needsHub?: true;
   /** Whether every run tries all conditions, offline and online. */
   readonly isExhaustive?: true;
+}
+
+/** Lists the conditions in which the options that a surface passes make a difference. */
+function listBasicConditions({ arrives, sendsEdits }: Row): Condition[] {
+  const conditions: Condition[] = ['private', 'shared'];
+  if (arrives !== undefined || sendsEdits) conditions.unshift('retracted');
+  // Only a whole text can be sent with the option that overwrites a teammate's edit.
+  if (sendsEdits) conditions.unshift('behind');
+  return conditions;
 }
 
 const CHANGED = /Changed/;
@@ -302,7 +309,7 @@ describe('every change, in every state (needs Git)', () => {
 
   async function tryRow(row: Row): Promise<void> {
     const { subject, run, arrives, sendsEdits, unqueues, needsHub, isExhaustive = fullScale } = row;
-    const conditions = isExhaustive ? CONDITIONS : BASIC_CONDITIONS;
+    const conditions = isExhaustive ? CONDITIONS : listBasicConditions(row);
     const origin = `shop${++count}`;
     const networks = needsHub || !isExhaustive ? ['online'] : ['offline', 'online'];
     // An ID that another row's project also has would be ambiguous.

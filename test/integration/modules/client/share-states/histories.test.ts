@@ -184,10 +184,50 @@ const TEAMMATES_VERSIONS: readonly Row[] = [
   ],
 ];
 
+/** Ada retracts the first text, and shares and commits a correction. */
+const RETRACT = 'ada: retract, edit thirty ninety, overwrite, commit';
+/** Bob pushes an edit, and then retracts it. */
+const LEAK = 'edit most 1234, share, push, retract';
+
+const RETRACTIONS: readonly Row[] = [
+  [
+    'an uncommitted edit of a correction',
+    'ada: retract, edit thirty ninety, overwrite, edit ninety sixty',
+    'edited',
+    'sent',
+  ],
+  ['a revert to retracted text', `${RETRACT}, git revert --no-edit HEAD`, 'behind', 'not sent'],
+  ['an edit after that revert', `${RETRACT}, git revert --no-edit HEAD, edit Give Hang`, 'retracted', 'not sent'],
+  [
+    'a committed edit after that revert',
+    `${RETRACT}, git revert --no-edit HEAD, edit Give Hang, commit`,
+    'retracted',
+    'not sent',
+  ],
+  [
+    'an edit of a correction, after merging a branch that still had the retracted text',
+    `ada: git switch -c old, edit-other-file, commit, git switch main; ${RETRACT}, git merge --no-edit old, edit ninety sixty`,
+    'edited',
+    'sent',
+  ],
+  [
+    'an edit of retracted text that arrived only through Git',
+    `bob: ${LEAK}; ada: git pull, edit Give Hang`,
+    'retracted',
+    'not sent',
+  ],
+  [
+    'an edit of the second of two retracted versions, which arrived only through Git',
+    `bob: edit after following, share, ${LEAK}; ada: git pull, edit Give Hang`,
+    'retracted',
+    'not sent',
+  ],
+];
+
 const TABLES: readonly (readonly [ItemKind, readonly Row[]])[] = [
   ['convention', [...OWN_VERSIONS, ...REVERTS]],
   ['task', REVERTS],
-  ['decision', TEAMMATES_VERSIONS],
+  ['decision', [...TEAMMATES_VERSIONS, ...RETRACTIONS]],
   ['rule', TEAMMATES_VERSIONS],
 ];
 
