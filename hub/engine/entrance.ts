@@ -5,13 +5,14 @@
  */
 
 import { HubError } from '../../core/base/errors';
-import { checkPublishedEntry, type PublishedEntry } from '../../core/model/entry/entry';
+import { checkPublishedEntry, entryKey, type PublishedEntry } from '../../core/model/entry/entry';
 import type { AcceptedEntry, AdmittedEntry, EntryResult, PublishCommand } from '../state/commands';
 import { ErasureCheck } from './erasure-check';
 import { hideLaterVersions } from './later-versions';
 import { executeCommand, type LogEngine } from './log-engine';
 import { findLostVersions, hideLostVersions } from './lost-versions';
-import type { MarkedLog } from './marked-log';
+import type { GuardedLog } from './marked-log';
+import { findReturningText } from './returning-text';
 
 export interface Sender<T> {
   /**
@@ -21,6 +22,10 @@ export interface Sender<T> {
   readonly stamp: (entry: T) => AcceptedEntry;
   /** Whether the version has passed the gate (`hub/withholding/gate.ts`), where an operator can release erased text. */
   readonly hasPassedGate?: (entry: AcceptedEntry) => boolean;
+  /** Whether the gate or an operator has decided that the version may have another entry's erased or hidden text. */
+  readonly mayRepeatText?: (entry: AcceptedEntry) => boolean;
+  /** Whether the sender may read such an entry. By default, it may read all. */
+  readonly mayRead?: (entry: AcceptedEntry) => boolean;
   /** The epoch of the mirror that publishes, which must still be current when the batch is applied. */
   readonly epoch?: string | undefined;
 }
@@ -50,7 +55,7 @@ const NO_RESULTS: ReadonlyMap<AcceptedEntry, EntryResult> = new Map();
  * @returns the results of the versions that must not be stored
  */
 async function checkSuspects<T>(
-  log: MarkedLog,
+  log: GuardedLog,
   suspects: readonly AcceptedEntry[],
   sender: Sender<T>,
 ): Promise<ReadonlyMap<AcceptedEntry, EntryResult>> {
@@ -59,7 +64,14 @@ async function checkSuspects<T>(
     log,
     suspects.filter((version) => !gated.has(version)),
   );
-  const earlyResults = await new ErasureCheck(log, suspects, { gated, lostVersions }).run();
+  const earlyResults = new Map(await new ErasureCheck(log, suspects, { gated, lostVersions }).run());
+
+  const batch = new Map(suspects.map((version) => [entryKey(version), version]));
+  for (const version of suspects) {
+    if (earlyResults.has(version) || sender.mayRepeatText?.(version) === true) continue;
+    const error = await findReturningText(log, version, batch, sender.mayRead?.(version) ?? true);
+    if (error !== undefined) earlyResults.set(version, { kind: 'refused', id: version.id, error });
+  }
 
   const admitted = suspects.filter((version) => !earlyResults.has(version));
   await hideLostVersions(log, admitted, lostVersions);
@@ -71,7 +83,7 @@ async function checkSuspects<T>(
  * @throws HubError if the whole batch fails
  */
 export async function admitVersions<T extends PublishedEntry>(
-  log: MarkedLog,
+  log: GuardedLog,
   entries: readonly T[],
   sender: Sender<T>,
 ): Promise<Admission> {

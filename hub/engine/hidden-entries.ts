@@ -63,6 +63,9 @@ export class HiddenEntries {
   private readonly arrivedEntries = new Map<string, Hide>();
   /** The sequence number of each version that was ever withheld, by entry key. */
   private readonly sequencesByKey = new Map<string, number>();
+  private readonly withheldLinesByProject = new Map<string, number[]>();
+  /** For each project, the sequence number of a version each time that it was erased or hidden. The lists only grow. */
+  readonly withheldLines: ReadonlyMap<string, readonly number[]> = this.withheldLinesByProject;
   private readonly publicMarksBySequence = new Map<number, LogLine>();
   /** The marks that have an operator's reason for a hide, as readers get them, by sequence number. */
   readonly publicMarks: ReadonlyMap<number, LogLine> = this.publicMarksBySequence;
@@ -198,6 +201,12 @@ export class HiddenEntries {
     return this.recentRedactions;
   }
 
+  private addWithheldLines(project: string, sequences: readonly number[]): void {
+    const lines = this.withheldLinesByProject.get(project) ?? [];
+    lines.push(...sequences);
+    this.withheldLinesByProject.set(project, lines);
+  }
+
   private addNote(key: string, { id, sequence }: LogLine): void {
     const ids = this.noteIds.get(key) ?? [];
     ids.push(id);
@@ -254,6 +263,7 @@ export class HiddenEntries {
     this.sequencesByKey.set(key, sequence);
     this.hiddenKeys.add(key);
     this.hiddenSequences.add(sequence);
+    this.addWithheldLines(line.origin, [sequence]);
   }
 
   private applyHide(mark: MarkRecord, awaited: readonly string[]): void {
@@ -334,7 +344,10 @@ export class HiddenEntries {
 
     // Withhold or show the entries, and then their lines and those of their notes. A redaction is never undone.
     const withholds = kind === 'hidden' || kind === 'redacted';
-    if (withholds && notes === undefined) this.markedProjects.set(origin, redactedAtMs);
+    if (withholds && notes === undefined) {
+      this.markedProjects.set(origin, redactedAtMs);
+      this.addWithheldLines(origin, sequences);
+    }
     for (const [index, key] of keys.entries()) {
       this.stopAwaiting(key);
       this.sequencesByKey.set(key, sequences[index] ?? 0);

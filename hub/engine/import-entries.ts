@@ -9,7 +9,7 @@ import { stampedFields } from '../../core/model/protocol/requests';
 import { listChats } from '../state/chats';
 import type { AcceptedEntry } from '../state/commands';
 import { admitVersions, storeVersions } from './entrance';
-import type { MarkedLog } from './marked-log';
+import type { GuardedLog } from './marked-log';
 
 /** The parameters of the `import` control action: entries that already have a project and a client. */
 export const importSchema = z.object({ entries: z.array(z.strictObject(stampedFields)).max(MAX_BATCH_ENTRIES) });
@@ -25,7 +25,7 @@ export type ImportOutcome = Readonly<z.infer<typeof importOutcomeSchema>>;
  * @throws HubError if the whole batch fails
  */
 export async function importEntries(
-  log: MarkedLog,
+  log: GuardedLog,
   entries: readonly StampedEntry[],
 ): Promise<readonly ImportOutcome[]> {
   const stamp = (entry: StampedEntry): AcceptedEntry => ({ ...entry, content: encodeJsonString(entry.content) });

@@ -16,7 +16,7 @@ import { readFileChunks } from '../store/integrity/read-chunks';
 import { parseStoredEntry } from '../store/log-reader';
 import { importEntries } from './import-entries';
 import type { LogEngine } from './log-engine';
-import { type MarkedLog, openMarkedLog } from './marked-log';
+import { type GuardedLog, openMarkedLog } from './marked-log';
 import { getLastReceivedAt } from './replay-marks';
 
 const lineSchema = z.object({ content: z.string(), content_sha256: z.string(), received_at: z.string() });
@@ -59,7 +59,7 @@ export async function readLaterLines(engine: LogEngine, replacedLogs: readonly s
 }
 
 /** A note can't be stored before its version, so this stores the version, and those before it, ahead of their authors. */
-async function storeMissingVersions(log: MarkedLog, { versions }: LaterLines, key: string): Promise<void> {
+async function storeMissingVersions(log: GuardedLog, { versions }: LaterLines, key: string): Promise<void> {
   const missing = new Set<StampedEntry>();
   let version = versions.get(key);
   while (version !== undefined && !missing.has(version) && (await log.engine.find(version)) === undefined) {

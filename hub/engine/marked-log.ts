@@ -5,6 +5,7 @@ import { HiddenEntries } from './hidden-entries';
 import { markArrivedEntries } from './later-versions';
 import type { LogEngine } from './log-engine';
 import { LogSummary } from './log-summary';
+import { WithheldBodies } from './withheld-bodies';
 
 export interface MarkedLog {
   readonly engine: LogEngine;
@@ -12,12 +13,18 @@ export interface MarkedLog {
   readonly summary: LogSummary;
 }
 
-/** For work on a stopped hub. A running hub has all three in its context. */
-export async function openMarkedLog(engine: LogEngine): Promise<MarkedLog> {
+/** All that the entrance needs to check a version. */
+export interface GuardedLog extends MarkedLog {
+  readonly withheldBodies: WithheldBodies;
+}
+
+/** For work on a stopped hub. A running hub has all of this in its context. */
+export async function openMarkedLog(engine: LogEngine): Promise<GuardedLog> {
   const hiddenEntries = await HiddenEntries.follow(engine);
   // The next start looks for unmarked versions only at the end of the log.
   await markArrivedEntries(engine, hiddenEntries);
-  return { engine, hiddenEntries, summary: new LogSummary(engine) };
+  const withheldBodies = new WithheldBodies(engine, hiddenEntries);
+  return { engine, hiddenEntries, summary: new LogSummary(engine), withheldBodies };
 }
 
 /** Links the versions that the log may have lost to their neighbors, by entry key. Hides and the quarantine name them. */

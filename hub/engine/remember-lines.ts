@@ -1,7 +1,7 @@
 /**
  * Remembers the lines of text that a redaction is about to erase, so that a mirror or the CI job doesn't publish them
- * again from another file. Only keyed hashes are stored, in the client table. They are grouped by project, and by
- * whether a writer or an operator erased them. See ADR-8.
+ * again from another file, and each version's body, so that nobody publishes it under another ID. Only keyed hashes are
+ * stored, in the client table. They are grouped by project, and by whether a writer or an operator erased them. See ADR-8.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -10,6 +10,7 @@ import type { StoredEntry } from '../../core/model/entry/entry';
 import type { ClientTable } from '../state/client-table';
 import { HASH_LENGTH, type HashGroup } from '../state/erased-lines';
 import { parseStoredEntry } from '../store/log-reader';
+import { reduceBody } from '../withholding/comparable-body';
 import { listErasedLines } from '../withholding/comparable-lines';
 import { encloseHashes, hashAll, listHashGroups, type Remembered } from '../withholding/erased-hashes';
 import { executeCommand, type LogEngine } from './log-engine';
@@ -59,8 +60,15 @@ export async function tryToRemember(store: () => Promise<void>): Promise<string 
   }
 }
 
+function listRemembered(content: string): Remembered[] {
+  const texts = new Set<Remembered>(listErasedLines(content).map((line) => `line ${line}` as const));
+  const body = reduceBody(content);
+  if (body !== '') texts.add(`body ${body}`);
+  return [...texts];
+}
+
 /**
- * Stores the hashes of these versions' lines. Call this before the versions are marked, so that a mirror's pass never
+ * Stores the hashes of these versions' lines and bodies. Call this before the versions are marked, so that a mirror's pass never
  * sees the mark without the hashes.
  * @returns see {@link tryToRemember}
  */
@@ -77,9 +85,8 @@ export const rememberLines = (
       for (const version of projectVersions) {
         const stored = await engine.find(version);
         if (stored === undefined || seen.size > MAX_PROJECT_LINES) continue;
-        const lines = new Set(listErasedLines(parseStoredEntry(stored).content).filter((line) => !seen.has(line)));
-        for (const line of lines) seen.add(line);
-        const texts = [...lines].map((line) => `line ${line}` as const);
+        const texts = listRemembered(parseStoredEntry(stored).content).filter((text) => !seen.has(text));
+        for (const text of texts) seen.add(text);
         if (texts.length > 0) hashes += encloseHashes(key, version.id, hashAll(key, texts));
       }
       if (hashes !== '') await storeGroup(engine, { project, by, key, hashes });

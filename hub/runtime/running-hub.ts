@@ -23,6 +23,7 @@ import { readFreeBytes } from '../data-dir/disk';
 import { markArrivedEntries } from '../engine/later-versions';
 import { LogSummary } from '../engine/log-summary';
 import { ProjectLines } from '../engine/project-lines';
+import { WithheldBodies } from '../engine/withheld-bodies';
 import type { WithheldRecorder } from '../engine/withheld-recorder';
 import { getGuideFolder, GuideStore } from '../guides/guide-store';
 import { ReadableGuides } from '../guides/readable-guides';
@@ -301,12 +302,15 @@ export class RunningHub {
     const { engine, hiddenEntries } = openedEngine;
     const { auth, feed, metrics } = this;
     const summary = new LogSummary(engine);
+    const withheldBodies = new WithheldBodies(engine, hiddenEntries);
+    withheldBodies.follow();
     const needsApproval = config.approveRegistrations;
     const context: HubContext = {
       getSalt: this.getSalt,
       engine,
       hiddenEntries,
       summary,
+      withheldBodies,
       lines: new ProjectLines(engine),
       listGuideHolds: (project) => this.mirrors.listGuideHolds(project),
       audit,

@@ -5,6 +5,7 @@ import type { HiddenEntries } from '../engine/hidden-entries';
 import type { LogEngine } from '../engine/log-engine';
 import type { LogSummary } from '../engine/log-summary';
 import type { ProjectLines } from '../engine/project-lines';
+import type { WithheldBodies } from '../engine/withheld-bodies';
 import type { WithheldRecorder } from '../engine/withheld-recorder';
 import type { AuditLog } from '../monitoring/audit-log';
 import type { GuideHold } from '../state/guide-holds';
@@ -14,6 +15,7 @@ export interface HubContext {
   readonly engine: LogEngine;
   readonly hiddenEntries: HiddenEntries;
   readonly summary: LogSummary;
+  readonly withheldBodies: WithheldBodies;
   readonly lines: ProjectLines;
   readonly listGuideHolds: (project: string) => readonly GuideHold[];
   readonly getSalt: (project: string) => string;

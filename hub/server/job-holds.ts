@@ -87,29 +87,36 @@ function toJobCandidate(
   };
 }
 
+export interface JobVerdicts {
+  /** A rejection for each entry that must wait for an operator. */
+  readonly holds: Map<PublishedEntry, HubError>;
+  /** The entries that go out only because an operator has released them. */
+  readonly releasedIds: Set<string>;
+}
+
 /**
- * Returns a rejection for each entry that must wait for an operator. It checks twice: first as if no withheld line were
+ * Asks the gate about the job's entries. It checks twice: first as if no withheld line were
  * readable elsewhere, which is fast, and then again for the suspects, after looking up which lines are.
  */
 export async function findJobHolds(
   context: HubContext,
   project: string,
   entries: readonly PublishedEntry[],
-): Promise<ReadonlyMap<PublishedEntry, HubError>> {
+): Promise<JobVerdicts> {
   const { engine } = context;
-  const holds = new Map<PublishedEntry, HubError>();
+  const verdicts: JobVerdicts = { holds: new Map(), releasedIds: new Set() };
   await engine.catchUp();
 
   const groups = listHashGroups(engine.clients.table, project);
   const versions = await listWithheldVersions(context, project);
   const facts = { groups, versions, guideHolds: context.listGuideHolds(project) };
   const allWithheld = new WithheldText({ ...facts, isReadable: () => false });
-  if (allWithheld.isEmpty) return holds;
+  if (allWithheld.isEmpty) return verdicts;
 
   const suspects = entries.filter(
     (entry) => askGate(toJobCandidate(context, project, entry, allWithheld, false), allWithheld).hold !== undefined,
   );
-  if (suspects.length === 0) return holds;
+  if (suspects.length === 0) return verdicts;
 
   // Reading all versions is slow, and is needed only now.
   const readable = await findReadable(
@@ -125,12 +132,13 @@ export async function findJobHolds(
   for (const entry of suspects) {
     const hide = await findCoveringHide(engine, context.hiddenEntries, { ...entry, origin: project });
     const candidate = toJobCandidate(context, project, entry, withheld, hide !== undefined, names.create);
-    const { hold } = askGate(candidate, withheld);
+    const { hold, isReleased } = askGate(candidate, withheld);
+    if (isReleased === true) verdicts.releasedIds.add(entry.id);
     if (hold === undefined) continue;
     const message = `${hold.message} Remove that text, or ask an operator to release it with "ctx hub mirror --allow ${project}/${hold.releaseKey}". Then run the job again.`;
-    holds.set(entry, new HubError('invalid', message));
+    verdicts.holds.set(entry, new HubError('invalid', message));
   }
-  return holds;
+  return verdicts;
 }
 
 /**

@@ -7,8 +7,10 @@ import { HubError, toWireCode } from '../../core/base/errors';
 import type { SerialQueue } from '../../core/base/serial-queue';
 import { isAdoptionEntry } from '../../core/model/entry/adoption-id';
 import type { PublishedEntry } from '../../core/model/entry/entry';
+import { isRuleVersion } from '../../core/model/entry/rule-id';
 import { ACCEPT_TOOL, isMergeTool } from '../../core/model/entry/stage';
 import { encodeJsonString } from '../../core/model/protocol/log-line';
+import { canRead } from '../../core/model/protocol/read-access';
 import { type PublishResult, toWireError } from '../../core/model/protocol/responses';
 import { checkForSecrets, type FoundSecret } from '../../core/model/protocol/secret-scanner';
 import { type Admission, admitVersions, storeVersions } from '../engine/entrance';
@@ -16,7 +18,7 @@ import type { AcceptedEntry, EntryResult } from '../state/commands';
 import { parseLineTail } from '../store/log-reader';
 import type { ClientIdentity } from './authenticator';
 import type { HubContext } from './hub-context';
-import { findJobHolds, isFromJob } from './job-holds';
+import { findJobHolds, isFromJob, type JobVerdicts } from './job-holds';
 
 type PublishOptions =
   /** The session's queue keeps a request that needs no lookups from overtaking one that does. */
@@ -73,12 +75,20 @@ class BatchPublisher {
     }
 
     const jobEntries = this.options.sender === 'session' ? entries.filter((entry) => isFromJob(identity, entry)) : [];
-    const holds = jobEntries.length > 0 ? await findJobHolds(context, identity.project, jobEntries) : undefined;
+    const verdicts = jobEntries.length > 0 ? await findJobHolds(context, identity.project, jobEntries) : undefined;
     return admitVersions(context, entries, {
-      stamp: (entry) => this.checkAndStamp(entry, holds?.get(entry)),
+      stamp: (entry) => this.checkAndStamp(entry, verdicts?.holds.get(entry)),
       hasPassedGate: (version) => isFromJob(identity, version),
+      mayRepeatText: (version) => this.mayRepeatText(version, verdicts),
+      mayRead: (version) => canRead(context.auth.getReadFilter(identity), version),
       epoch,
     });
+  }
+
+  private mayRepeatText(version: AcceptedEntry, verdicts: JobVerdicts | undefined): boolean {
+    if (this.options.sender === 'mirror' || verdicts?.releasedIds.has(version.id) === true) return true;
+    // Only the gate judges a merged rule. Otherwise, any writer could block one by sharing and retracting its text.
+    return this.identity.credential === 'repository' && isRuleVersion(version);
   }
 
   /** @throws HubError that rejects only this entry */

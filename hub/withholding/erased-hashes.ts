@@ -14,12 +14,13 @@ import type { GuideHold } from '../state/guide-holds';
 /**
  * A text whose hash is stored. Its first word says what it is:
  * - `line` is an erased line, paragraph or list item, and `page` all of a redacted guide.
+ * - `body` is all that an erased version said. See `comparable-body.ts`.
  * - `release` is a text from the share job in CI that was held back, and that an operator has released.
  * - `kept` is a line that a guide had when it was erased or hidden. Only `recoverKeptLines` reads it, and nothing adds it.
  * - `image` is a withheld page, a blob that it showed, or both. See `withheld-images.ts`.
  * - `start` and `end` have an erasure's ID, and enclose the hashes that it added.
  */
-export type Remembered = `${'line' | 'page' | 'release' | 'kept' | 'image' | 'start' | 'end'} ${string}`;
+export type Remembered = `${'line' | 'page' | 'body' | 'release' | 'kept' | 'image' | 'start' | 'end'} ${string}`;
 
 export const hashWithKey = (hashingKey: string, text: Remembered): string =>
   createHmac('sha256', hashingKey).update(text).digest('base64url').slice(0, HASH_LENGTH);
@@ -58,13 +59,22 @@ function nameHashes({ key, hashes }: HashGroup, erasures: ReadonlyMap<string, st
   return names;
 }
 
+/** A group never changes, so its set is built once, and not for every share. */
+const hashSets = new WeakMap<HashGroup, ReadonlySet<string>>();
+
+function getHashSet(group: HashGroup): ReadonlySet<string> {
+  const hashes = hashSets.get(group) ?? new Set(splitHashes(group.hashes));
+  hashSets.set(group, hashes);
+  return hashes;
+}
+
 export class ErasedHashes {
   /** The groups, with their hashes as sets. This is lazy, because most passes have no new text to look up. */
   private readonly listSets = lazy(() =>
     this.groups.map((group) => ({
       by: group.by,
       key: group.key,
-      hashes: new Set(splitHashes(group.hashes)),
+      hashes: getHashSet(group),
       getNames: lazy(() => nameHashes(group, this.listErasures())),
     })),
   );

@@ -21,6 +21,7 @@ import type { WithheldText } from './withheld-text';
 export interface Tie {
   readonly cause:
     | 'version'
+    | 'body'
     | 'part'
     | 'chapter'
     | 'possible_record'
@@ -89,6 +90,16 @@ function listEntryTies(entry: MirroredEntry, exemptions: Exemptions, withheld: W
   if (entry.isFormerChapter)
     ties.push({ cause: 'chapter', message: "It belongs to a deleted record that readers didn't get." });
   return ties;
+}
+
+/** Finds that a new entry has the body of a withheld one. Its lines don't show that if they are short, or readable. */
+export function listBodyTies(entry: MirroredEntry, exemptions: Exemptions, withheld: WithheldText): readonly Tie[] {
+  if (entry.previous !== undefined || exemptions.hasPublishedText === true || exemptions.isAdoptionReport === true)
+    return [];
+  const cause = withheld.findBody(entry.source.text, entry.source.isRule === true);
+  if (cause === undefined) return [];
+  const state = cause === 'hidden' ? 'is hidden' : 'was retracted or redacted';
+  return [{ cause: 'body', message: `It has the text of an entry that ${state}.` }];
 }
 
 function listPageTies(page: PagePlace): readonly Tie[] {

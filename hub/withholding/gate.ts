@@ -18,7 +18,7 @@
 import { sha256Hex } from '../../core/machine/files/sha256';
 import type { Candidate, Exemptions, GuideCandidate, ImageCandidate, JobEntry, MirroredEntry } from './candidate';
 import { describeFindings } from './describe-findings';
-import { listTies, type Tie } from './gate-ties';
+import { listBodyTies, listTies, type Tie } from './gate-ties';
 import { toFindingKey } from './guide-releases';
 import { type Finding, scanText } from './scan-text';
 import type { WithheldText } from './withheld-text';
@@ -120,5 +120,8 @@ export function askGate(candidate: Candidate, withheld: WithheldText): Verdict {
   const findings = omitExemptFindings(scanned, exemptions);
   if (candidate.kind === 'guide' || candidate.kind === 'image')
     return decideFile(candidate, ties, findings, exemptions);
-  return decideEntry(candidate, ties, findings, exemptions);
+
+  // The entrance compares the bodies that the share job sends.
+  const needsBody = candidate.kind === 'mirrored entry' && ties.length === 0 && !findings.some(isLine);
+  return decideEntry(candidate, needsBody ? listBodyTies(candidate, exemptions, withheld) : ties, findings, exemptions);
 }

@@ -10,6 +10,7 @@ import { sha256 } from '../../core/machine/files/sha256';
 import { encodeJsonString, hashContent } from '../../core/model/protocol/log-line';
 import { type HashGroup, splitHashes } from '../state/erased-lines';
 import type { GuideHold } from '../state/guide-holds';
+import { reduceBody } from './comparable-body';
 import { listErasedLines } from './comparable-lines';
 import { ErasedHashes, hashWithKey, type Remembered, toGuideErasureId } from './erased-hashes';
 
@@ -76,6 +77,10 @@ export class WithheldText {
     return namesByHashingKey;
   });
 
+  private readonly getHiddenBodies = lazy(
+    () => new Set(this.facts.versions.map(({ hiddenContent = '' }) => reduceBody(hiddenContent))),
+  );
+
   private readonly getVersionsByHash = lazy(
     () => new Map(this.facts.versions.map((version) => [version.hash, version])),
   );
@@ -106,6 +111,17 @@ export class WithheldText {
   findSource(sourceHash: string | undefined): WithheldVersion | undefined {
     if (sourceHash === undefined) return undefined;
     return this.facts.versions.find((version) => version.sourceHash === sourceHash);
+  }
+
+  /**
+   * Says whether a text has the body of an erased or hidden version.
+   * @param isForRule see {@link find}
+   */
+  findBody(text: string, isForRule: boolean): Withholding['cause'] | undefined {
+    const body = this.hasVersions ? reduceBody(text) : '';
+    if (body === '') return undefined;
+    if (this.erased.has(`body ${body}`, isForRule)) return 'erased';
+    return this.getHiddenBodies().has(body) ? 'hidden' : undefined;
   }
 
   isReadable(line: string): boolean {

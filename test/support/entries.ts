@@ -8,7 +8,7 @@ import type { ClientRecord } from '../../hub/state/records';
 export const entry = (id: string, more: Partial<StampedEntry> = {}): StampedEntry => ({
   id,
   type: 'decision',
-  content: `Title of ${id}\n\nBody.`,
+  content: `Title of ${id}\n\nBody of ${id}.`,
   origin: 'alpha',
   client: 'ada@laptop',
   timestamp: '2026-01-31T09:30:00Z',

@@ -3,8 +3,7 @@
  */
 
 import type { EntryType, PublishedEntry } from '../../model/entry/entry';
-
-export const PLACEHOLDER_TEXT = 'Retracted under a previous project name';
+import { PLACEHOLDER_TEXT } from '../../model/entry/shared-versions';
 
 export const createPlaceholder = (id: string, type: EntryType): PublishedEntry => ({
   id,

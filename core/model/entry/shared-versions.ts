@@ -6,6 +6,9 @@
 import { isRuleEntryId } from './rule-id';
 import type { Wording } from './wording';
 
+/** The text of every entry that takes a retracted entry's ID in a new project, and is then retracted too. */
+export const PLACEHOLDER_TEXT = 'Retracted under a previous project name';
+
 /** A shared or queued version. A queued version has no sequence number yet. */
 interface LedgerVersion {
   readonly sequence?: number | undefined;

@@ -5,6 +5,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { type HubSession, openSession } from '../../../core/client/transport/hub-session';
 import type { PublishedEntry, StampedEntry } from '../../../core/model/entry/entry';
+import { JOB_TOOL } from '../../../core/model/entry/stage';
 import { rejectedFile } from '../../support/cluster-clients';
 import { entry } from '../../support/entries';
 import { hubCommand, logText, saveLog } from '../../support/hub-log';
@@ -24,7 +25,7 @@ interface Report {
 }
 
 const leaking = (id: string, more: Partial<StampedEntry> = {}): StampedEntry =>
-  entry(id, { content: `Title of ${id}\n\nThe code is ${LEAK}.`, ...more });
+  entry(id, { content: `Title of ${id}\n\nThe code of ${id} is ${LEAK}.`, ...more });
 
 const withoutClient = ({ id, type, content, timestamp, supersedes }: StampedEntry): PublishedEntry => ({
   id,
@@ -97,7 +98,7 @@ function defineTests(deployment: Deployment): void {
 
   it('imports and replays a correction, and reports every version that may have erased text', async () => {
     for (const [id, send] of Object.entries({ imported: importAll, replayed: replayAll })) {
-      const meta = { source_hash: 'ab'.repeat(16) };
+      const meta = { source_hash: id };
       await importAll(leaking(id, { meta }));
       await operate('redact', `alpha/${id}`);
 
@@ -175,6 +176,21 @@ function defineTests(deployment: Deployment): void {
     const report = await importAll({ ...edit, id: 'salt-again', timestamp: LATER }, correction);
     assert.deepEqual(listLeftOut(report), ['salt-again']);
     assert.deepEqual(await listServed('salt-'), ['salt-1', 'salt-clean']);
+  });
+
+  it('rejects erased and hidden text under another ID and title, whoever sends it', async () => {
+    for (const command of ['redact', 'hide']) {
+      const retitle = (id: string): StampedEntry => entry(id, { content: `Title of ${id}\n\nTo ${command}.` });
+      await importAll(retitle(`${command}-first`));
+      await operate(command, `alpha/${command}-first`);
+
+      assert.deepEqual(listLeftOut(await importAll(retitle(`${command}-imported`))), [`${command}-imported`]);
+      const job = { ...retitle(`${command}-job`), meta: { tool: JOB_TOOL } };
+      await asAda((session) =>
+        session.publish([withoutClient(retitle(`${command}-shared`)), { ...withoutClient(job), meta: job.meta }]),
+      );
+      assert.deepEqual(await listServed(`${command}-`), []);
+    }
   });
 
   if (deployment !== 'a single hub') return;

@@ -345,7 +345,7 @@ describe('withheld text', function () {
     assert.deepEqual((await shop.retract('first')).repeats, [
       { kind: 'guide', name: `${shop.project}/${PAGE}`, lines: 1 },
     ]);
-    await shop.share('second', LINE);
+    await shop.share('second', `${LINE}\n\nAgain.`);
     await run('client', 'grant', shop.clientId, '--types', 'decision');
     assert.equal((await shop.retract('second')).repeats, undefined);
   });

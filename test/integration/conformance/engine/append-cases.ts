@@ -10,6 +10,7 @@ import { HiddenEntries } from '../../../../hub/engine/hidden-entries';
 import type { LogEngine } from '../../../../hub/engine/log-engine';
 import { LogSummary } from '../../../../hub/engine/log-summary';
 import { markEntries, OPERATOR } from '../../../../hub/engine/mark-entries';
+import { WithheldBodies } from '../../../../hub/engine/withheld-bodies';
 import { ChainChecker } from '../../../../hub/store/integrity/hash-chain';
 import { parseMark } from '../../../../hub/store/log-reader';
 import { accepted, entry, publish } from '../../../support/entries';
@@ -23,7 +24,9 @@ type Told = readonly (readonly [kind: string, sequenceOrCode: number | string])[
 
 /** Publishes through an entrance that knows no marks, as if they had all been committed after its check. */
 async function told(engine: LogEngine, ...entries: readonly StampedEntry[]): Promise<Told> {
-  const log = { engine, hiddenEntries: new HiddenEntries(), summary: new LogSummary(engine) };
+  const hiddenEntries = new HiddenEntries();
+  const withheldBodies = new WithheldBodies(engine, hiddenEntries);
+  const log = { engine, hiddenEntries, summary: new LogSummary(engine), withheldBodies };
   const admission = await admitVersions(log, entries, { stamp: accepted });
   return (await storeVersions(engine, admission)).map((outcome) =>
     outcome.kind === 'refused' ? [outcome.kind, outcome.error.code] : [outcome.kind, outcome.sequence],

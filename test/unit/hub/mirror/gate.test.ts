@@ -22,10 +22,17 @@ const SECRET = secretSamples(1)[0]?.text ?? '';
 const CTX_TOKEN = formatToken({ kind: 'cli', id: 'a'.repeat(16), secret: 'b'.repeat(64) });
 const PATH = 'docs/debts.md';
 
-const erased: Remembered[] = [...listErasedLines(LINE).map((line) => `line ${line}` as const), `page ${SHORT}`];
+const erased: Remembered[] = [
+  ...listErasedLines(LINE).map((line) => `line ${line}` as const),
+  `page ${SHORT}`,
+  'body pin4711',
+];
 const withheld = new WithheldText({
   groups: [{ project: 'shop', by: 'writer', key: 'key', hashes: hashAll('key', erased) }],
-  versions: [{ id: 'gone', sequence: 1, hash: hashContent(sha256, encodeJsonString(SHORT)) }],
+  versions: [
+    { id: 'gone', sequence: 1, hash: hashContent(sha256, encodeJsonString(SHORT)) },
+    { id: 'hidden', sequence: 2, hiddenContent: 'Gate\n\nPIN 0815' },
+  ],
   guideHolds: [],
   isReadable: () => false,
 });
@@ -67,6 +74,8 @@ const RELEASABLE: Record<string, Candidate> = {
   'a secret': entry(SECRET),
   "a withheld entry's next version": entry(CLEAN, { previous: GONE }),
   'a whole text': entry(SHORT),
+  'an erased body under a new title': entry('Door\n\nPIN 4711'),
+  'a hidden body under a new title': entry('Door\n\nPIN 0815'),
   'a whole text as it was read then': entry(CLEAN, { formerTexts: [SHORT] }),
   'a record after a retracted draft': entry(CLEAN, { record: { newest: GONE, listLegacyTexts: () => [] } }),
   'a record in its former layout': entry(CLEAN, { record: { newest: undefined, listLegacyTexts: () => [SHORT] } }),
