@@ -49,9 +49,12 @@ const { env } = process;
 type Register = (options: Pick<Registration, 'project' | 'onNotice' | 'log'>) => Promise<RegistrationResult>;
 
 /** @returns undefined if the user canceled */
-async function askWhichProject({ problem, recordedName, newName }: ProjectChoiceError): Promise<string | undefined> {
+async function askWhichProject({ problem, knownNames, newName }: ProjectChoiceError): Promise<string | undefined> {
   const items = [
-    { label: recordedName, description: 'The same project, in a renamed repository or another clone' },
+    ...knownNames.map((label) => ({
+      label,
+      description: 'The same project, in a renamed repository or another clone',
+    })),
     { label: newName, description: 'A new project, such as a fork or a copy of a template' },
   ];
   const options = { title: 'Connect to a Hub', placeHolder: problem, ignoreFocusOut: true };

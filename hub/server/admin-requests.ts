@@ -8,6 +8,7 @@ import type { Sender } from '../network/origin-guard';
 import type { ProviderKeys } from '../sign-in/provider-keys';
 import type { AuditReader } from './audit-reader';
 import type { Credential, Identity } from './authenticator';
+import { acceptCheckout, findProjects } from './checkout-requests';
 import type { ClientAdmin } from './client-admin';
 import type { EntryMarker } from './entry-marker';
 import { type ForYouContext, listUnsubscribed, storeDoneMentions } from './for-you';
@@ -104,6 +105,22 @@ export const ADMIN_REQUESTS: { readonly [K in AdminRequestKind]: AdminRequestRul
   join: {
     permissions: { invitation: 'reader' },
     handle: ({ peopleAdmin }, { machine }, caller, sender) => peopleAdmin.redeemInvitation(machine, caller, sender),
+  },
+  project_find: {
+    permissions: { machine: 'reader', admin: 'reader' },
+    cost: 1,
+    handle: async (context, { checkout }, caller) => ({
+      kind: 'projects_found',
+      projects: await findProjects(context, checkout, caller),
+    }),
+  },
+  checkout_check: {
+    permissions: { repository: 'writer' },
+    cost: 5,
+    handle: async (context, request, caller) => ({
+      kind: 'checkout_checked',
+      accepted: await acceptCheckout(context, request, caller),
+    }),
   },
   client_list: {
     permissions: OPERATORS,

@@ -15,7 +15,7 @@ import type { AccessChange } from '../state/commands';
 import type { ClientRecord, PersonRecord } from '../state/records';
 import { getAuditName, type Identity, type MachineIdentity } from './authenticator';
 import type { HubContext } from './hub-context';
-import { checkNameIsFree } from './project-names';
+import { checkNameIsFree, isOtherRepository } from './project-names';
 import { checkNotRepositoryName, checkRevocation, reliesOnAdminToken } from './repository-tokens';
 
 /** An operator's daily limit of new projects, which is high enough to roll out a whole organization. */
@@ -25,6 +25,7 @@ interface Registration {
   readonly project: string;
   readonly repository?: string | undefined;
   readonly remote?: string | undefined;
+  readonly host?: string | undefined;
 }
 
 function checkNames(project: string, client: string): void {
@@ -87,7 +88,7 @@ export class ClientAdmin {
     const remote = checkout?.remote ?? previous?.remote;
     const creator = machine === undefined ? {} : { created_by: machine };
     return this.createClient(
-      { project, client, repository, remote, access: { origins: [project] }, ...creator },
+      { project, client, repository, remote, is_unused: true, access: { origins: [project] }, ...creator },
       actor,
       ALWAYS_REUSE_ID,
     );
@@ -145,8 +146,9 @@ export class ClientAdmin {
     {
       repository,
       remote,
+      host,
       ...fields
-    }: Registration & Pick<ClientRecord, 'client' | 'person' | 'access' | 'is_guest' | 'created_by'>,
+    }: Registration & Pick<ClientRecord, 'client' | 'person' | 'access' | 'is_guest' | 'is_unused' | 'created_by'>,
     actor: string,
     shouldReuseId: (record: ClientRecord) => boolean = () => false,
   ) {
@@ -166,6 +168,7 @@ export class ClientAdmin {
       ...fields,
       ...(repository !== undefined && { repository }),
       ...(remote !== undefined && { remote }),
+      ...(host !== undefined && { host }),
       token_digest: newToken.digest,
       created_at: new Date().toISOString(),
     };
@@ -174,7 +177,7 @@ export class ClientAdmin {
     // Tell the user who else has this project name. A user with the reader role isn't told.
     const isReader = person !== undefined && clients.person(person)?.role === 'reader';
     const otherUsers = isReader ? [] : clients.listProjectUsers(project).filter((name) => name !== (person ?? client));
-    const conflictingUsers = isReader ? [] : this.listConflictingUsers({ project, repository });
+    const conflictingUsers = isReader ? [] : this.listConflictingUsers({ project, repository, remote, host });
 
     const otherUserFields = otherUsers.length === 0 ? {} : { also: otherUsers.join(', ') };
     audit.note('register', { by: actor, client_id: id, project, client, ...otherUserFields });
@@ -182,13 +185,11 @@ export class ClientAdmin {
   }
 
   /** Lists the users who have the same project name for a different repository. */
-  private listConflictingUsers({ project, repository }: Registration): string[] {
-    if (repository === undefined) return [];
-
+  private listConflictingUsers({ project, ...identity }: Registration): string[] {
     const { clients } = this.context.engine;
     const names = new Set<string>();
     for (const other of clients.list()) {
-      if (other.project !== project || other.repository === undefined || other.repository === repository) continue;
+      if (other.project !== project || other.mirror !== undefined || !isOtherRepository(identity, other)) continue;
       if (clients.findActive(other.id) !== undefined) names.add(other.person ?? other.client);
     }
     return [...names].sort();

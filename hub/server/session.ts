@@ -449,6 +449,7 @@ export class Session {
     project,
     repository,
     remote,
+    host,
     has_no_commits,
     client = '',
     client_id,
@@ -459,9 +460,9 @@ export class Session {
     const isLocal = this.peer.isLocal && auth.authenticate(`Bearer ${control_token}`)?.credential === 'control';
     if (sso?.isRequired === true && this.identity.kind === 'admin' && !isLocal)
       throw this.context.peopleAdmin.createSignInRequiredError();
-    const registration = { project, repository, remote };
+    const registration = { project, repository, remote, host };
     if (unless_taken !== undefined)
-      await checkNameIsFree(engine, project, { repository, remote, has_no_commits }, unless_taken);
+      await checkNameIsFree(engine, project, { repository, remote, host, has_no_commits }, unless_taken);
     const { clientId, token, ...otherFields } =
       this.identity.kind === 'machine'
         ? await clientAdmin.registerFrom(this.identity, registration, client_id)

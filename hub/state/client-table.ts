@@ -117,6 +117,21 @@ export function withRegistered(table: ClientTable, record: ClientRecord): Client
   };
 }
 
+export function withCheckout(table: ClientTable, command: CommandFields<'checkout'>): ClientTable {
+  const { clientId, token_digest, repository, remote } = command;
+  const token = table.records.find((record) => record.id === clientId && record.token_digest === token_digest);
+  if (token === undefined) return table;
+
+  const usedToken = {
+    ...token,
+    ...(repository !== undefined && { repository }),
+    ...(remote !== undefined && { remote }),
+  };
+  delete usedToken.is_unused;
+  const records = table.records.map((record) => (record === token ? usedToken : record));
+  return { version: table.version + 1, records, people: table.people };
+}
+
 function findActivePerson({ people }: ClientTable, name: string | undefined): PersonRecord | undefined {
   return people.find((person) => person.name === name && person.removed_at === undefined);
 }

@@ -63,6 +63,14 @@ export const commandSchema = z.discriminatedUnion('kind', [
    * `maxNewProjects` overrides the user's daily limit. It is part of the command so that older logs replay unchanged.
    */
   z.object({ kind: z.literal('register'), record: storedRecordSchema, maxNewProjects: z.int().min(1).optional() }),
+  /** Records the repository in which a repository token was used, unless that token was replaced meanwhile. */
+  z.object({
+    kind: z.literal('checkout'),
+    clientId: z.string(),
+    token_digest: z.string(),
+    repository: z.string().optional(),
+    remote: z.string().optional(),
+  }),
   z.object({ kind: z.literal('revoke'), clientId: z.string(), at: timestampSchema }),
   /** `clientId` is a client ID or a user name. A change to one client applies to all of that user's clients. */
   z.object({ kind: z.literal('grant'), clientId: z.string(), access: accessChangeSchema }),
@@ -177,7 +185,7 @@ export type CommandFields<Kind extends Command['kind']> = Omit<Extract<Command, 
  * The version of the commands and of their effect. Nodes work together only if theirs are equal. Raise it with any change
  * that would make two builds apply a command differently, or store shared state differently.
  */
-export const COMMAND_VERSION = 12;
+export const COMMAND_VERSION = 13;
 
 /**
  * Returns the keys of the entries that the commands refer to. These keys must be looked up in the log before planning.

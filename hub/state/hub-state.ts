@@ -26,6 +26,7 @@ import {
 import { isRepositoryClient } from '../../core/model/protocol/roles';
 import { ClientDirectory } from './client-directory';
 import {
+  withCheckout,
   withEndedSessions,
   withErasedLines,
   withGranted,
@@ -190,6 +191,8 @@ class BatchPlanner {
         return this.mark(command);
       case 'register':
         return this.register(command);
+      case 'checkout':
+        return this.applyChange(withCheckout(clients, command));
       case 'revoke':
         return this.revoke(command);
       case 'grant': {

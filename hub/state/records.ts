@@ -82,6 +82,10 @@ export const recordSchema = z.looseObject({
   repository: z.string().exactOptional(),
   /** The identifier of the repository's remote, which a shallow clone has too. */
   remote: z.string().exactOptional(),
+  /** The identifier of the remote's server. */
+  host: z.string().exactOptional(),
+  /** Set for a repository token until a job has shown it a checkout. */
+  is_unused: z.literal(true).exactOptional(),
   revoked_at: z.string().exactOptional(),
   /** The machine of the operator who created this repository token, such as `ada@laptop`. */
   created_by: clientNameSchema.exactOptional(),

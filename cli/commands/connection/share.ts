@@ -135,7 +135,8 @@ export async function runShare(
 
   const modes = [type, id, sourceFile, changed, rules, merged, flags.type];
   if (modes.every((mode) => mode === undefined)) return shareQueued(context);
-  await requireConnection(checkout.paths, io.env);
+  const connection = await requireConnection(checkout.paths, io.env);
+  await checkout.requireOwnToken(connection, flags.dryRun === true);
   if (rules === true) return shareEdits(context, ['rule']);
   if (changed !== undefined || flags.type !== undefined)
     return shareEdits(context, flags.type && parseKinds(flags.type));

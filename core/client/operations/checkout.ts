@@ -34,6 +34,7 @@ import type { MentionNotice } from '../../model/entry/mention-notice';
 import { hasAtSign } from '../../model/entry/mentions';
 import { getDeclaredStage } from '../../model/entry/status';
 import type { EntryReference } from '../../model/lifecycle/references';
+import { isRepositoryClient } from '../../model/protocol/roles';
 import type { EntryView } from '../../reading/view/entry-view';
 import type { Catalog } from '../catalog/catalog';
 import type { LinkMove, MovedText } from '../project/document-links';
@@ -41,7 +42,7 @@ import type { LocalEntry } from '../project/local-entries';
 import type { TextWithFiles, WrittenDocument } from '../project/pasted-files';
 import type { ProjectPaths } from '../project/project-directory';
 import type { ProjectItem } from '../share-states/project-item';
-import { readProjectName } from '../state/connection-file';
+import { type Connection, readProjectName } from '../state/connection-file';
 import type {
   Change,
   ChangeKind,
@@ -465,6 +466,20 @@ export class Checkout {
   async listOwnDrafts(): Promise<readonly OwnDraft[]> {
     const { listOwnDrafts } = await import('./own-drafts');
     return listOwnDrafts(this.loaded);
+  }
+
+  /**
+   * Stops a CI job that has another project's token. A dry run only says so.
+   * @throws HubError `config`
+   */
+  async requireOwnToken(connection: Connection, isDryRun: boolean): Promise<void> {
+    if (!isRepositoryClient(connection)) return;
+    const { options, askGit } = this.loaded;
+    const { findForeignCheckout } = await import('../setup/job-checkout');
+    const error = await findForeignCheckout(this.paths, connection, { ...options, askGit, isDryRun });
+    if (error === undefined) return;
+    if (!isDryRun) throw error;
+    options.onNotice?.(error.message);
   }
 
   /** Lists the files of those rules that have never been committed on this branch. */

@@ -13,7 +13,7 @@ import { isSameRepository } from '../../machine/git/remote-url';
 import { normalizeProjectName } from '../../machine/lookup/typed-names';
 import { isProjectName } from '../../model/entry/entry';
 import { toSingleLine } from '../../model/entry/untrusted-text';
-import type { NameCheck } from '../../model/protocol/repository-identity';
+import type { CheckoutMatch, NameCheck } from '../../model/protocol/repository-identity';
 import { getDefaultProjectName, type ProjectPaths } from '../project/project-directory';
 import {
   type ProjectLocation,
@@ -31,15 +31,21 @@ import type { FindProjectUse } from './project-use';
 export class ProjectChoiceError extends HubError {
   constructor(
     reason: string,
-    readonly recordedName: string,
+    readonly knownNames: readonly string[],
     readonly newName: string,
   ) {
     super('config', `Which project is this? ${reason}`, {
       advice:
-        `\nIf it is ${recordedName}: ctx init --share --project ${recordedName}` +
+        knownNames.map((name) => `\nIf it is ${name}: ctx init --share --project ${name}`).join('') +
         `\nIf it is a new project, such as a fork or a copy of a template: ctx init --share --project ${newName}`,
     });
   }
+}
+
+/** A project that was connected from this folder of this repository, or of a fork of it. */
+export interface MatchingProject {
+  readonly name: string;
+  readonly match: CheckoutMatch;
 }
 
 interface ChoiceRequest {
@@ -59,6 +65,8 @@ interface ChoiceRequest {
   readonly findUse: FindProjectUse;
   /** Lists the projects that the hub mirrors from this folder of this repository, or of a fork of it. */
   readonly listMirroredNames: () => Promise<readonly string[]>;
+  /** Lists only the projects that the user may read. */
+  readonly findMatches: () => Promise<readonly MatchingProject[]>;
 }
 
 export interface ProjectChoice {
@@ -82,7 +90,11 @@ function getOriginName({ origin, folder }: ProjectLocation): string | undefined 
 const toRecord = (name: string, { origin, folder }: ProjectLocation): ProjectRecord => ({ name, origin, folder });
 
 /** Explains why the project file may have been copied from another project. */
-function describeMismatch(record: ProjectRecord, location: ProjectLocation, folderName: string): string | undefined {
+export function describeMismatch(
+  record: ProjectRecord,
+  location: ProjectLocation,
+  folderName: string,
+): string | undefined {
   const describe = (text: string | undefined, fallback: string): string => toSingleLine(text ?? fallback, 200);
   const subject = `${PROJECT_FILE} records ${record.name}`;
   if (record.folder !== location.folder) {
@@ -134,13 +146,13 @@ async function chooseRequestedName(
 }
 
 /**
- * Keeps a name that the project already has, unless it is another repository's on this hub. A rewritten history looks
- * like another repository too, so only the user can tell. Another remote doesn't count, because repositories move.
+ * Keeps a name that the project already has, unless it is another repository's on this hub. One that was both moved and
+ * rewritten looks like another too, so only the user can tell. Another remote alone doesn't count, because repositories move.
  */
 async function keepName(name: string, { paths, takenNames }: ChoiceRequest): Promise<ProjectChoice> {
   if (!takenNames.includes(name)) return { name, nameCheck: 'by_history' };
   const reason = `On this hub, ${name} is the name of a repository with a different history.`;
-  throw new ProjectChoiceError(reason, name, await suggestProjectName(paths.root, name));
+  throw new ProjectChoiceError(reason, [name], await suggestProjectName(paths.root, name));
 }
 
 /** Names a project whose folder has the name of another repository. Every clone of it arrives at the same name. */
@@ -159,6 +171,17 @@ async function chooseUniqueName(
     `To join ${folderName} instead: ctx init --share --project ${folderName}`;
   const record = (await findUse(name)) === 'unused' ? toRecord(name, location) : undefined;
   return { name, record, notice, nameCheck: 'by_remote' };
+}
+
+async function listSameRemote({ findMatches }: ChoiceRequest): Promise<string[]> {
+  const projects = await findMatches();
+  return projects.filter(({ match }) => match === 'remote').map(({ name }) => name);
+}
+
+/** Joins the project of another clone. Only that clone writes the project file, which would block a pull here. */
+function joinProject(name: string, { paths }: ChoiceRequest): ProjectChoice {
+  if (name === getDefaultProjectName(paths.root)) return { name };
+  return { name, notice: `This repository is already connected as ${name}, so this folder joins that project.` };
 }
 
 /** Uses the name in the project file, unless the file may have been copied from another project. */
@@ -183,30 +206,61 @@ async function confirmRecordedName(
 
   const doubt = describeMismatch(record, location, folderName) ?? (await findDoubt());
   if (doubt === undefined) return keepName(name, request);
+
+  // The file is out of date after a move, and in a fork until its own name is merged.
+  const [sameRemoteName, ...otherNames] = await listSameRemote(request);
+  if (sameRemoteName !== undefined && otherNames.length === 0) return joinProject(sameRemoteName, request);
+  const knownNames = sameRemoteName === undefined ? [name] : [...new Set([name, sameRemoteName, ...otherNames])];
   const newName = [folderName, getOriginName(location)].find(
-    (candidate) => candidate !== undefined && candidate !== name,
+    (candidate) => candidate !== undefined && !knownNames.includes(candidate),
   );
-  throw new ProjectChoiceError(doubt, name, newName ?? (await suggestProjectName(paths.root, name)));
+  throw new ProjectChoiceError(doubt, knownNames, newName ?? (await suggestProjectName(paths.root, name)));
 }
 
-/** Names a project that has no project file after its folder, unless the hub mirrors it under another name. */
-async function chooseFolderName(request: ChoiceRequest, location: ProjectLocation): Promise<ProjectChoice> {
-  const { paths, findUse } = request;
+/**
+ * Finds the project that the hub already has for a repository without a project file.
+ * @throws ProjectChoiceError if it has several, or only one that may be the original of a fork
+ */
+async function findKnownProject(request: ChoiceRequest, location: ProjectLocation): Promise<ProjectChoice | undefined> {
+  const { paths } = request;
   const name = getDefaultProjectName(paths.root);
+  const sameRemoteNames = await listSameRemote(request);
+  const [sameRemoteName] = sameRemoteNames;
+  if (sameRemoteName !== undefined && sameRemoteNames.length === 1) return joinProject(sameRemoteName, request);
+
   const mirroredNames = await request.listMirroredNames();
   const mirroredName = [getOriginName(location), name].find((candidate = '') => mirroredNames.includes(candidate));
   if (mirroredName !== undefined) return { name: mirroredName };
 
+  const ask = async (reason: string, names: readonly string[]): Promise<never> => {
+    throw new ProjectChoiceError(
+      reason,
+      names,
+      names.includes(name) ? await suggestProjectName(paths.root, name) : name,
+    );
+  };
+  if (sameRemoteNames.length > 1) return ask('Several projects were connected from this repository.', sameRemoteNames);
   // A fork has the same first commit, so only the user can tell.
   if (mirroredNames[0] !== undefined)
-    throw new ProjectChoiceError(`The hub mirrors this repository as ${mirroredNames[0]}.`, mirroredNames[0], name);
+    return ask(`The hub mirrors this repository as ${mirroredNames[0]}.`, mirroredNames);
 
+  const projects = await request.findMatches();
+  if (projects.length === 0) return undefined;
+  if (projects.some((project) => project.name === name && project.match === 'likely')) return { name };
+  const names = projects.map((project) => project.name);
+  return ask(`The hub knows this repository, or a fork of it, as ${names.join(' and ')}.`, names);
+}
+
+/** Names a project that the hub doesn't know yet after its folder. */
+async function chooseFolderName(request: ChoiceRequest, location: ProjectLocation): Promise<ProjectChoice> {
+  const { paths, findUse } = request;
+  const name = getDefaultProjectName(paths.root);
   const { doubtfulName } = request;
   if (doubtfulName !== undefined) {
     const reason =
       `On this hub, ${doubtfulName} is a repository with another remote. One of the two was connected without ` +
       "its history, so ctx can't tell whether they are related.";
-    throw new ProjectChoiceError(reason, doubtfulName, await suggestProjectName(paths.root, doubtfulName));
+    throw new ProjectChoiceError(reason, [doubtfulName], await suggestProjectName(paths.root, doubtfulName));
   }
   if (request.takenNames.includes(name)) return chooseUniqueName(name, request, location);
 
@@ -229,7 +283,8 @@ async function chooseFolderName(request: ChoiceRequest, location: ProjectLocatio
  * 3. that of its main checkout, if it is a worktree
  * 4. that of the folder that it was moved from
  * 5. the one in the project file
- * 6. the folder's own name, or a unique one if another repository has that
+ * 6. that of another clone of the same remote
+ * 7. the folder's own name, or a unique one if another repository has that
  *
  * @throws ProjectChoiceError if the project file may belong to another project
  */
@@ -250,7 +305,7 @@ export async function chooseProject(request: ChoiceRequest): Promise<ProjectChoi
 
   const record = await readProjectFile(paths);
   const location = await readProjectLocation(paths, record, request.askGit);
-  if (record === undefined) return chooseFolderName(request, location);
+  if (record === undefined) return (await findKnownProject(request, location)) ?? chooseFolderName(request, location);
   return confirmRecordedName(record, request, location, previousFolder?.realRoot);
 }
 

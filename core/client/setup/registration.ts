@@ -8,6 +8,7 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { AskGit } from '../../base/ask-git';
 import { HubError, onHubError } from '../../base/errors';
+import { lazy } from '../../base/lazy';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { pluralize } from '../../base/units';
 import type { Env } from '../../machine/files/platform';
@@ -45,9 +46,10 @@ import type { JoinedHub } from '../state/joined-hubs';
 import { openProjectSession } from '../transport/address-failover';
 import { type HubSession, withSession, openSession } from '../transport/hub-session';
 import { carryRetractions, readProjectIds } from './carry-retractions';
-import { chooseProject, type ProjectChoice, saveProjectChoice } from './choose-project';
+import { chooseProject, type MatchingProject, type ProjectChoice, saveProjectChoice } from './choose-project';
 import { openJoinedSession } from './join';
 import { type FindProjectUse, findUseByClients, findUseByEntries } from './project-use';
+import { readRemoteHostId } from './remote-host';
 
 interface RegistrationOptions {
   /** The name that the user chose. For the default, see {@link chooseProject}. */
@@ -213,7 +215,10 @@ async function saveRegistration(
   else await writeConnection(paths, env, previousConnection);
 
   const notify = (message: string | undefined): void => (message === undefined ? undefined : onNotice?.(message));
-  const identity = await readRepositoryIdentity(paths.root, askGit);
+  const identity = {
+    ...(await readRepositoryIdentity(paths.root, askGit)),
+    host: await readRemoteHostId(paths.root, askGit),
+  };
   const { repository } = identity;
   const takenNames: string[] = [];
   let doubtfulName: string | undefined;
@@ -223,6 +228,10 @@ async function saveRegistration(
       if (repository === undefined) return [];
       const { mirrors = [] } = await session.status();
       return mirrors.filter((mirror) => mirror.repository === repository).map((mirror) => mirror.project);
+    };
+    const findMatches = async (): Promise<readonly MatchingProject[]> => {
+      if (repository === undefined && identity.remote === undefined) return [];
+      return (await session.request({ kind: 'project_find', checkout: identity }, 'projects_found')).projects;
     };
     lastChoice = await chooseProject({
       paths,
@@ -235,6 +244,7 @@ async function saveRegistration(
       doubtfulName,
       findUse,
       listMirroredNames,
+      findMatches: lazy(findMatches),
     });
     return lastChoice;
   };

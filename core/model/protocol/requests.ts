@@ -195,6 +195,16 @@ const requestSchemas = [
     /** Fail with `id_conflict` if only other repositories have had the project's name. */
     unless_taken: nameCheckSchema.optional(),
   }),
+  /** Lists the projects that were connected from a checkout's repository. */
+  z.object({ ...envelopeFields('project_find'), checkout: repositoryIdentitySchema }),
+  /** Asks whether a job may share a checkout as its token's project. */
+  z.object({
+    ...envelopeFields('checkout_check'),
+    checkout: repositoryIdentitySchema,
+    /** Whether the checkout's project file names that project for its remote. */
+    is_named: z.boolean().optional(),
+    dry_run: z.boolean().optional(),
+  }),
   z.object(envelopeFields('client_list')),
   z.object({ ...envelopeFields('client_revoke'), client_id: z.string() }),
   /**

@@ -12,9 +12,10 @@ import { SALT_PATTERN } from '../entry/salts';
 import { escapeLine } from '../entry/untrusted-text';
 import type { WithheldVersion } from '../entry/version-chains';
 import { mirrorInfoSchema, mirrorSourceSchema, heldFilesSchema } from './mirror';
+import { CHECKOUT_MATCHES } from './repository-identity';
 import { linkSchema } from './repository-link';
 import { ROLES } from './roles';
-import { cursorSchema, doneMentionsSchema, parseWithSchema, reportedAccessSchema } from './schemas';
+import { cursorSchema, doneMentionsSchema, parseWithSchema, projectSchema, reportedAccessSchema } from './schemas';
 
 export const SUBPROTOCOL = 'ctx-hub.v1';
 export const PROTOCOL_VERSION = 1;
@@ -429,6 +430,12 @@ const responseSchemas = {
       /** The tokens that never expire. Present only if the hub uses sign-in. */
       no_expiry: z.array(z.string()).optional(),
     }),
+  projects_found: () =>
+    z.object({
+      ...envelopeFields('projects_found'),
+      projects: z.array(z.object({ name: projectSchema, match: z.enum(CHECKOUT_MATCHES) })),
+    }),
+  checkout_checked: () => z.object({ ...envelopeFields('checkout_checked'), accepted: z.boolean() }),
   hide_notices: () =>
     z.object({ ...envelopeFields('hide_notices'), revision: z.string(), notices: z.array(hideNoticeSchema()) }),
   user_names: () =>

@@ -28,6 +28,24 @@ export const projectMutants = [
     edits: [['requestRepositoryToken', 'folder === undefined', 'true']],
   },
   {
+    name: 'names: a second clone becomes a second project',
+    tests: [`${CLI}/setup/projects.test.ts`],
+    grep: 'joins the project of another clone',
+    edits: [['listSameRemote', "match === 'remote'", 'false']],
+  },
+  {
+    name: "names: the share job uses another repository's token",
+    tests: [`${CLI}/sharing/job-checkout.test.ts`],
+    grep: 'follows a rewrite and a move',
+    edits: [['findForeignCheckout', 'if (accepted)', 'if (true)']],
+  },
+  {
+    name: 'names: erased text returns under a new title',
+    tests: ['test/unit/hub/engine/returning-text.test.ts'],
+    grep: 'is rejected if it was',
+    edits: [['listRemembered', "body !== ''", 'false']],
+  },
+  {
     name: 'import: a named file in a private folder is imported',
     tests: [`${CLI}/sharing/private-files.test.ts`],
     grep: 'imports no named file',

@@ -77,7 +77,10 @@ describe('projects (needs Git)', () => {
     assert.match((await run(second, 'init', '--share')).stderr, /so this project is named beta-ledger/);
     commit(second);
     assert.equal(await register(cloneAs(second, 'ledger')), 'beta-ledger');
-    assert.equal(await register(createNamesake('beta', lena)), 'beta-ledger-2');
+    assert.equal(await register(createNamesake('beta', lena)), 'beta-ledger', 'its history may have been rewritten');
+    const onOtherServer = createRepository('ledger', lena, 'https://other.example/beta/ledger.git');
+    commitReadme(onOtherServer);
+    assert.equal(await register(onOtherServer), 'beta-ledger-2');
 
     const withAdminToken = createNamesake('gamma', tempDir());
     await connect(withAdminToken, hub);
@@ -154,6 +157,33 @@ describe('projects (needs Git)', () => {
 
     edit(copy, 'project.yml', 'name: billing', 'name: other');
     assert.equal(await register(copy), 'billing', 'only the first registration reads the file');
+  });
+
+  it('joins the project of another clone of the remote, and asks about a fork or several projects', async () => {
+    const first = createRepository('depot-main', lena, 'https://git.example/acme/depot.git');
+    commitReadme(first);
+    assert.equal(await register(first), 'depot-main');
+    const second = cloneAs(first, 'depot', 'git@git.example:acme/depot');
+    assert.match((await run(second, 'init', '--share')).stderr, /already connected as depot-main/);
+    assert.ok(!fs.existsSync(second.file('project.yml')));
+
+    const listChoices = async (project: CliProject) =>
+      (await project.ctx(['init', '--share'])).stderr.match(/(?<=--project )\S+/g);
+    const fork = cloneAs(first, 'depot-main', 'https://git.example/nora/depot');
+    assert.deepEqual(await listChoices(fork), ['depot-main', 'nora-depot-main']);
+    assert.equal(await register(fork, '--project', 'fork'), 'fork');
+    const forkClone = cloneAs(fork, 'work');
+    await run(forkClone, 'init', '--share');
+    assert.equal(await register(forkClone), 'fork');
+
+    assert.equal(await register(second, '--project', 'depot'), 'depot');
+    assert.deepEqual(await listChoices(cloneAs(first, 'third')), ['depot-main', 'depot', 'third']);
+    assert.equal(await register(first), 'depot-main');
+
+    const guest = await joined(hub, 'gus');
+    await operate(hub, 'client', 'grant', 'gus', '--origins', 'other');
+    const unreadable = projectAt(cloneAs(first, 'mine').dir, guest.env['HOME']);
+    assert.doesNotMatch((await run(unreadable, 'init', '--share')).stderr, /depot-main/);
   });
 
   it("recognizes a repository whose address one user's Git rewrites to a mirror", async () => {
@@ -253,7 +283,7 @@ describe('projects (needs Git)', () => {
     fs.rmSync(legacy.file('project.yml'));
     commit(legacy);
     const copy = cloneAs(legacy, 'legacy-2');
-    assert.match((await run(copy, 'init', '--share')).stderr, /ctx init --share --project legacy\n/);
+    assert.match((await run(copy, 'init', '--share')).stdout, /Registered project legacy /);
     assert.equal(git(copy, 'status', '--porcelain'), '');
     const corrected = await run(copy, 'init', '--share', '--project', 'legacy');
     assert.doesNotMatch(corrected.stderr, /stay with/);
