@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
+import path from 'node:path';
 import { markReadUpTo } from '../../core/client/catalog/user-feed';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { removeTempDirs } from '../support/processes';
@@ -34,6 +35,46 @@ describe('recorded caches', () => {
       assert.doesNotMatch(listed, /follows the rules/, user);
     }
   });
+});
+
+describe('a cache that the WebAssembly SQLite wrote', () => {
+  let recording: Recording;
+
+  before(async () => {
+    recording = await Recording.unpack('wasm-cache');
+    // The hub knows that it is a copy.
+    const hub = await recording.startHub();
+    await recording.operate('confirm-access').finally(() => hub.stop());
+  });
+  after(removeTempDirs);
+
+  for (const [state, user, project, wasKilled] of [
+    ['a finished sync', 'bob', 'web', false],
+    ['a kill that left a changed file, a journal and a lock', 'cy', 'api', true],
+    ['a kill that left an unfinished journal and a lock', 'dan', 'app', true],
+  ] as const)
+    it(`is searched without a hub, and takes new entries, after ${state}`, async () => {
+      const folder = recording.path(`users/${user}/.ctx/received`);
+      const listFiles = (pattern: RegExp): string[] => fs.readdirSync(folder).filter((name) => pattern.test(name));
+      assert.equal(listFiles(/-(?:journal|lock)$/).length, wasKilled ? 2 : 0);
+      // Another machine's lock expires by the real clock, which may be before the recording.
+      for (const name of listFiles(/-lock$/)) fs.utimesSync(path.join(folder, name), 0, 0);
+
+      const reader = recording.openFolder(user, project);
+      // Leave the cache as the only copy of the entries.
+      fs.rmSync(path.join(reader.cwd, '.context/hub/received'), { recursive: true });
+      const search = async (): Promise<string[]> => {
+        const { entries } = await reader.json<{ entries: { title: string }[] }>('search', 'timestamps or prices');
+        return entries.map(({ title }) => title).sort();
+      };
+      const titles = ['Prices are in cents', 'Store timestamps in UTC'];
+      assert.deepEqual(await search(), wasKilled ? titles.slice(1) : titles);
+
+      const hub = await recording.startHub();
+      await reader.print('sync').finally(() => hub.stop());
+      assert.deepEqual(await search(), titles);
+      assert.deepEqual(listFiles(/-(?:journal|lock)$/), []);
+    });
 });
 
 story('a recorded cache with an import', () => {
