@@ -36,6 +36,8 @@ function testFiles(folder = 'test'): string[] {
   });
 }
 
+/** The imitations of Windows and macOS have only the compiler for Linux. */
+const hasCompiler = fs.existsSync(`test/node_modules/@typescript/typescript-${process.platform}-${process.arch}`);
 let compiler: API | undefined;
 
 /**
@@ -78,7 +80,11 @@ const MAIN_FAILURE_MODES = {
   diagnosis: [60, 61, 62, 63, 64, 65],
 };
 
-describe('docs/hosting/failure-modes.md', () => {
+describe(`docs/hosting/failure-modes.md${hasCompiler ? '' : ' (needs TypeScript for this platform)'}`, () => {
+  before(function () {
+    if (!hasCompiler) this.skip();
+  });
+
   const tablesWithIds = DOCUMENT.match(/^\| ID +\|.*\n(?:\|.*\n)+/gm) ?? [];
   const scenarios = tablesWithIds.flatMap(tableRows);
   const rows = scenarios.flatMap(([ids = '']) => ids.split(', '));
