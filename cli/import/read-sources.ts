@@ -14,11 +14,30 @@ import {
   type ParsedSource,
   type ParsedSources,
   parseSource,
+  type SkippedSource,
 } from '../../core/integrations/import/convert-sources';
 import { readRegularFile } from '../../core/machine/files/regular-file';
 import { sha256 } from '../../core/machine/files/sha256';
 import { readFirstCommitDates } from '../../core/machine/git/file-history';
-import { getCommittedPath, type SourceFile } from './source-files';
+import { formatLocalDate } from '../../core/model/context-files/entry-input';
+import type { EntryInput } from '../../core/model/context-files/model';
+import { getCommittedPath, PRIVATE_REASON, type SourceFile } from './source-files';
+
+const MARKED_REASON = 'Not imported, because its front matter marks it as private.';
+
+export const isSkippedAsPrivate = ({ reason }: SkippedSource): boolean =>
+  reason === PRIVATE_REASON || reason === MARKED_REASON;
+
+/** The block that `ctx agent install` writes must not be imported as a project convention. */
+const removeOwnBlock = (text: string): string => instructionEdit.remove(text) ?? '';
+
+/** Converts an earlier text of a source file. */
+export function convertSourceText(root: string, source: string, bytes: Uint8Array): EntryInput[] {
+  const text = removeOwnBlock(decodeSource(bytes));
+  const parsed = parseSource({ source, text, isNamed: false }, (target) => fs.existsSync(path.join(root, target)));
+  const now = formatLocalDate(new Date());
+  return convertSources([parsed], { now, commitDates: new Map(), sha256 }).inputs.map(({ input }) => input);
+}
 
 async function readSource(
   root: string,
@@ -38,10 +57,9 @@ async function readSource(
 
   try {
     const bytes = (await readRegularFile(file))?.bytes ?? Buffer.alloc(0);
-    // The block that `ctx agent install` writes must not be imported as a project convention.
-    const text = instructionEdit.remove(decodeSource(bytes)) ?? '';
+    const text = removeOwnBlock(decodeSource(bytes));
     // A copy in `.context` would lose the mark, and be shared like any entry.
-    if (hasPrivateMark(file, text)) return skip('Not imported, because its front matter marks it as private.');
+    if (hasPrivateMark(file, text)) return skip(MARKED_REASON);
     return parseSource({ source, text, isNamed }, (target) => fs.existsSync(path.join(root, target)));
   } catch (error) {
     return skip(getErrorMessage(error), true);

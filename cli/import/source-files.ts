@@ -92,7 +92,7 @@ async function resolveLinks(requestedPath: string, root: string): Promise<Pick<F
 /** Matches the names that are skipped when a folder is imported: hidden ones, such as `.git`, and `node_modules`. */
 const SKIPPED_NAME = /^(?:\..*|node_modules)$/;
 
-const PRIVATE_REASON = 'Not imported, because it is private.';
+export const PRIVATE_REASON = 'Not imported, because it is private.';
 
 async function expandPath(requestedPath: string, root: string): Promise<readonly FoundFile[]> {
   const stats = await fsp.stat(requestedPath).catch(rethrowFileError('read', requestedPath));

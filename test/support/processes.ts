@@ -68,6 +68,9 @@ export function userEnv(home: string, more: Record<string, string> = {}): NodeJS
   const env: NodeJS.ProcessEnv = { ...process.env, HOME: home, USERPROFILE: home, NO_COLOR: '1', ...more };
   // ctx asks no questions in CI.
   delete env['CI'];
+  // These would say that each test's repository is the branch or pull request that CI is testing.
+  for (const name of ['GITHUB_REF', 'GITHUB_HEAD_REF', 'GITHUB_SHA', 'GITHUB_EVENT_PATH'])
+    Reflect.deleteProperty(env, name);
   delete env['CTX_ADMIN_TOKEN'];
   delete env['CTX_HOME'];
   delete env['CODEX_HOME'];

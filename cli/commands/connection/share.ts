@@ -14,12 +14,17 @@ import type { Checkout, SendOptions } from '../../../core/client/operations/chec
 import { viewOutbox } from '../../../core/client/outbox/outbox-view';
 import { describeUnreadEntryFiles } from '../../../core/client/project/entry-files';
 import { describeHiddenEntries } from '../../../core/client/share-states/overshared-text';
-import { describePrivateItems, type ProjectItem } from '../../../core/client/share-states/project-item';
+import {
+  describeExposure,
+  describePrivateItems,
+  type ProjectItem,
+} from '../../../core/client/share-states/project-item';
 import type { ProjectStates } from '../../../core/client/share-states/project-states';
 import { requireConnection } from '../../../core/client/state/connection-file';
 import { ensureHubFolder, type HubFolder } from '../../../core/client/state/hub-folder';
 import { formatStaleSource } from '../../../core/integrations/import/stale-source';
 import { rethrowFileError } from '../../../core/machine/files/file-errors';
+import { PROJECT_FILE } from '../../../core/machine/git/project-settings';
 import { parseIdentifier } from '../../../core/machine/lookup/find-entry';
 import { showProgress } from '../../../core/machine/terminal/process-io';
 import { createPrompter, type InputFlags } from '../../../core/machine/terminal/prompts';
@@ -301,9 +306,36 @@ async function sendQueuedEntries({ checkout, folder, io }: ShareContext): Promis
     io.stderr(`${pluralize(count, 'entry is', 'entries are')} still queued: ${sanitizeLine(failure)}\n`);
 }
 
+/** Stops `--merged` on another branch, whose entries would become current without a merge. A dry run only says so. */
+async function requireMergedCheckout({ checkout, flags, io }: ShareContext): Promise<void> {
+  const { judgeCheckout } = await import('../../../core/machine/git/merged-checkout');
+  const verdict = await judgeCheckout(checkout.paths.root, io.env, checkout.askGit);
+  if (verdict.kind === 'merged') return;
+  if (verdict.kind === 'unknown') {
+    const problem = "ctx can't tell whether this checkout is on the default branch, and takes all of it for merged.";
+    createNoticePrinter(io)(
+      `${problem} To let it check, fetch that branch, and name it as defaultBranch in ${PROJECT_FILE}.`,
+    );
+    return;
+  }
+
+  const name = verdict.defaultBranch === undefined ? '' : `, ${sanitizeLine(verdict.defaultBranch)}`;
+  const error = new HubError(
+    'config',
+    `--merged shares only merged work, and this checkout isn't on the default branch${name}.`,
+    {
+      advice: 'Run it there. To share drafts from here, use "ctx share --changed" or "ctx share --type <types>".',
+    },
+  );
+  if (flags.dryRun !== true) throw error;
+  createNoticePrinter(io)(error.message);
+}
+
 /** Runs `--merged`, which is the CI job. */
 async function shareMergedBranch(context: ShareContext): Promise<number> {
   const { checkout, folder, flags, io } = context;
+  // This comes first, because a sync sends what is queued. A mirrored project gets its own error later.
+  if (!(await checkout.isMirrored())) await requireMergedCheckout(context);
   const { failure } = await trySync(checkout.paths.root, io, FULL_SYNC_TIMEOUT_MS);
   if (failure !== undefined) throw new HubError('unreachable', failure);
 
@@ -317,9 +349,11 @@ async function shareMergedBranch(context: ShareContext): Promise<number> {
   printSkipped(plan.skipped, io);
   explainLeftOut(plan.leftOutItems, io);
   for (const notice of plan.notices) createNoticePrinter(io)(notice);
+  for (const item of plan.exposedItems) io.stderr(`ctx: ${sanitizeLine(describeExposure(item))}\n`);
 
-  // Fail the job on conflicts, because people rarely read the log of a passing job.
-  const exitCode = plan.skipped.conflicts.length > 0 ? ERROR_CODE_INFO.bad_data.exit : 0;
+  // Fail the job if a person has to act, because people rarely read the log of a passing job.
+  const needsPerson = plan.skipped.conflicts.length > 0 || plan.exposedItems.length > 0;
+  const exitCode = needsPerson ? ERROR_CODE_INFO.bad_data.exit : 0;
   if (flags.dryRun !== true) {
     const sendExitCode = await sendAndPrintTotals(plan, context, { skippedCount });
     return sendExitCode === 0 ? exitCode : sendExitCode;

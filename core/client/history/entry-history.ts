@@ -10,7 +10,7 @@ import { toRelativePath } from '../../machine/files/relative-path';
 import { sha256Hex } from '../../machine/files/sha256';
 import { listCommittedFiles, readFileVersions } from '../../machine/git/committed-files';
 import { listTextChanges, listVersionNames, readPatches } from '../../machine/git/file-changes';
-import { listFileVersions, readLastCommit } from '../../machine/git/file-history';
+import { listFileVersions } from '../../machine/git/file-history';
 import { listMissingBlobs } from '../../machine/git/missing-history';
 import { findRepositoryRoot } from '../../machine/git/repository';
 import { findSnapshot } from '../../machine/git/snapshot';
@@ -167,12 +167,6 @@ async function readTexts(
   return { texts: historiesById, isTruncated };
 }
 
-/** Returns the time of this branch's last commit that changed a type's files, in epoch milliseconds, or 0. */
-export async function readLastChangeTime(paths: ProjectPaths, type: EntryType): Promise<number> {
-  const commit = await readLastCommit(paths.root, getEntryPaths(paths, type)).catch(onHubError(() => undefined));
-  return commit?.timeMs ?? 0;
-}
-
 /**
  * Reads the committed texts of a project's entries.
  * @param refs other branches, in `git log` syntax
@@ -284,6 +278,16 @@ export async function readRestoreTime(
 ): Promise<number | undefined> {
   const [latest, previous] = await listAdditionsAndDeletions(paths, entry, [ref]);
   return latest?.isDeletion === false && previous?.isDeletion === true ? latest.timeMs : undefined;
+}
+
+/** Returns when a branch that lacks an entry deleted it, in epoch milliseconds, or undefined if Git doesn't show that. */
+export async function readDeletionTime(
+  paths: ProjectPaths,
+  entry: NamedEntry,
+  ref: string,
+): Promise<number | undefined> {
+  const [latest] = await listAdditionsAndDeletions(paths, entry, [ref]);
+  return latest?.isDeletion === true ? latest.timeMs : undefined;
 }
 
 /** Lists the IDs of the entries in the added and removed lines of some patches. */

@@ -23,6 +23,7 @@ import { getDeclaredStage } from '../../model/entry/status';
 import type { UntrustedEntry } from '../../model/entry/untrusted-text';
 import type { EntryReference } from '../../model/lifecycle/references';
 import type { ItemLocation, ProjectItem } from '../share-states/project-item';
+import type { TextAge } from '../share-states/text-age';
 import type { MentioningText } from './mention-notice';
 import type { ShareOutcome, ShareResult } from './queue-and-send';
 
@@ -87,8 +88,10 @@ export interface EntryUpdate {
  * can't tell when an imported entry changed.
  */
 export interface ImportEvidence {
-  /** Whether an entry's source was changed after its newest version was shared. */
-  readonly isSourceNewer: (item: ProjectItem) => Promise<boolean>;
+  /** Compares the time at which an entry's part of its source last changed with that of its newest version. */
+  readonly dateSource: (item: ProjectItem) => Promise<TextAge>;
+  /** The sources that have become private, by the IDs of the entries that were imported from them. */
+  readonly privateSources: ReadonlyMap<string, string>;
   /** New guidelines that are meant for other projects too. */
   readonly sharedGuidelineIds: ReadonlySet<string>;
 }

@@ -8,21 +8,30 @@
 
 import { HubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
+import { pluralize } from '../../base/units';
 import { sha256Hex } from '../../machine/files/sha256';
 import { isBehindDefaultBranch } from '../../machine/git/default-branch';
+import { findFetchCommand } from '../../machine/git/missing-history';
 import type { PublishedEntry } from '../../model/entry/entry';
 import type { Salts } from '../../model/entry/salts';
-import { JOB_TOOL } from '../../model/entry/stage';
+import { isMergeTool, JOB_TOOL } from '../../model/entry/stage';
 import { setStatusField } from '../../model/fields/edit';
 import { REMOVED_STATUS } from '../../model/lifecycle/verdicts';
 import { listForms } from '../../stored-forms/shares/legacy-text';
-import { type CommittedText, readLastChangeTime, wasPrivateIn } from '../history/entry-history';
+import { type CommittedText, wasPrivateIn } from '../history/entry-history';
 import { buildVersion } from '../outbox/build-version';
+import type { EntryVersion } from '../outbox/entry-versions';
 import { wasRetracted } from '../outbox/share-ledger';
 import { describeUnreadEntryFiles } from '../project/entry-files';
 import type { MergedRules } from '../share-states/merged-rules';
 import { describeHiddenEntries } from '../share-states/overshared-text';
-import { describePrivateItems, getComparedText, type ProjectItem } from '../share-states/project-item';
+import {
+  describePrivateItems,
+  getComparedText,
+  isExposed,
+  isPrivate,
+  type ProjectItem,
+} from '../share-states/project-item';
 import {
   isCorrectedAfterRetraction,
   isNewAndCurrent,
@@ -30,7 +39,8 @@ import {
   usesRules,
 } from '../share-states/project-states';
 import { SharedTexts } from '../share-states/shared-texts';
-import { isCommittedAfter, listVersionIds, type VersionHistory } from '../share-states/version-base';
+import { type TextAge, TextDater } from '../share-states/text-age';
+import { listVersionIds, type VersionHistory } from '../share-states/version-base';
 import { toBulkStep } from './bulk-step';
 import type { Change, ImportEvidence, Plan, Step } from './change';
 import type { LoadedProject } from './loaded-project';
@@ -42,6 +52,8 @@ export interface MergePlan extends Plan {
   readonly skipped: Pick<ProjectStates, 'items' | 'conflicts'> & { readonly blockedCount: number };
   /** The entries that were never shared, and are obsolete or only of local use. */
   readonly leftOutItems: readonly ProjectItem[];
+  /** The private entries and rules that readers still have. The job can't hide them, so it must not pass. */
+  readonly exposedItems: readonly ProjectItem[];
   readonly notices: readonly string[];
 }
 
@@ -50,15 +62,22 @@ function buildNextVersion(item: ProjectItem, salts: Salts, content = item.conten
   return { ...version, meta: { ...version.meta, tool: JOB_TOOL } };
 }
 
+/** Compares the time of the branch's change to an entry with that of its newest version. */
+type DateChange = (newest: EntryVersion) => Promise<TextAge>;
+
 /** Decides which version the job sends for each entry. Use one instance per plan. */
 class MergePlanner {
+  /** The entries that are skipped only because the clone lacks the history to date their text. */
+  readonly undatedItems = new Set<ProjectItem>();
   private readonly history: VersionHistory;
+  private readonly dater: TextDater;
 
   constructor(
     private readonly loaded: LoadedProject,
     private readonly imports: ImportEvidence | undefined,
   ) {
     this.history = loaded.getHistory();
+    this.dater = new TextDater(loaded.getFolder(), loaded.project);
   }
 
   private readonly isOldCheckout = lazy(() => isBehindDefaultBranch(this.loaded.paths.root, this.loaded.askGit));
@@ -88,7 +107,7 @@ class MergePlanner {
     const isAllowed =
       (await history.findBase({ ...item, content }, item.versions)) !== 'older' ||
       (await this.isBasedOnVersionInEffect(item, content)) ||
-      (await this.mayOverride(item));
+      (await this.mayOverride(item, (newest) => this.dater.dateDeletion(item, content, newest)));
     if (!isAllowed) return undefined;
 
     const isDoubtful =
@@ -113,31 +132,51 @@ class MergePlanner {
 
     if (state === 'diverged') {
       if (await this.isBasedOnVersionInEffect(item, content)) return true;
-      if (await this.mayOverride(item)) return true;
+      if (await this.mayOverride(item, (newest) => this.dater.dateText(item, content, newest))) return true;
     }
 
     // The newest version may be this very text marked as removed. The entry was then deleted, and is back.
     const wasRestored = listForms({ ...item, content }).some(
       (text) => versions.at(-1)?.sha256 === sha256Hex(setStatusField(text, REMOVED_STATUS)),
     );
-    if (wasRestored && item.draft === undefined && (await this.isBranchNewer(item))) return true;
+    if (wasRestored && item.draft === undefined) {
+      if (await this.isNewer(item, (newest) => this.dater.dateRestoration(item, content, newest))) return true;
+    }
 
-    return (await this.imports?.isSourceNewer(item)) === true && !(await this.isOldCheckout());
+    return (await this.isSourceNewer(item)) && !(await this.isOldCheckout());
+  }
+
+  async isSourceNewer(item: ProjectItem): Promise<boolean> {
+    const { imports } = this;
+    return imports !== undefined && this.isNewer(item, () => imports.dateSource(item));
   }
 
   /**
    * Whether the checkout is recent enough to override the newest version. The default branch may override a draft from
    * another branch, but an old checkout must not override a correction.
    */
-  private async mayOverride(item: ProjectItem): Promise<boolean> {
-    return (await this.isBranchNewer(item)) && !(await this.isOldCheckout());
+  private async mayOverride(item: ProjectItem, date: DateChange): Promise<boolean> {
+    return !(await this.isOldCheckout()) && this.isNewer(item, date);
   }
 
-  private async isBranchNewer({ type, versions }: ProjectItem): Promise<boolean> {
-    const newest = versions.at(-1);
-    const branch = await this.history.readHistory(type);
-    if (newest === undefined || branch === undefined) return false;
-    return isCommittedAfter(newest, await this.loaded.askGit(readLastChangeTime, this.loaded.paths, type));
+  private async isNewer(item: ProjectItem, date: DateChange): Promise<boolean> {
+    const newest = item.versions.at(-1);
+    const age = newest && (await date(newest));
+    if (age !== 'unknown') return age === 'newer';
+    // A shallow clone can date no text. It may still share an ordinary edit, which has no correction to undo.
+    if (!(await this.mayEndInCorrection(item))) return true;
+    this.undatedItems.add(item);
+    return false;
+  }
+
+  /** Whether a person has changed the text in effect, and the default branch isn't known to have had that change. */
+  private async mayEndInCorrection({ versions }: ProjectItem): Promise<boolean> {
+    const texts = await SharedTexts.load(this.loaded.getFolder(), versions);
+    const finalVersions = texts.dropLastDrafts(versions);
+    const last = finalVersions.at(-1);
+    if (last === undefined || finalVersions.every(({ sha256 }) => sha256 === last.sha256)) return false;
+    const tool = texts.get(last)?.meta?.tool ?? '';
+    return !tool.startsWith(JOB_TOOL) && !isMergeTool(tool);
   }
 
   /**
@@ -167,6 +206,14 @@ const needsAttention = (item: ProjectItem): boolean =>
   item.state === 'unmerged' ||
   isCorrectedAfterRetraction(item);
 
+async function describeUndated(root: string, count: number): Promise<string[]> {
+  if (count === 0) return [];
+  const subject = pluralize(count, 'entry', 'entries');
+  const problem = `This clone lacks the history to tell whether its text of ${subject} is newer than a teammate's version.`;
+  const command = await findFetchCommand(root);
+  return [command === undefined ? problem : `${problem} To get it, run: ${command}`];
+}
+
 export async function planMergeShare(loaded: LoadedProject, { imports }: Change<'share merged'>): Promise<MergePlan> {
   if (await loaded.isMirrored())
     throw new HubError(
@@ -176,19 +223,30 @@ export async function planMergeShare(loaded: LoadedProject, { imports }: Change<
 
   const folder = loaded.getFolder();
   const { signal = new AbortController().signal } = loaded.options;
-  const { items, blockedItems, conflicts, overshared } = await loaded.readEntryStates();
+  const states = await loaded.readEntryStates();
+  const { conflicts, overshared } = states;
+  // A copy in `.context` is as private as the file that it was imported from.
+  const items: ProjectItem[] = [];
+  const blockedItems = [...states.blockedItems];
+  for (const item of states.items) {
+    const privateFile = imports?.privateSources.get(item.id);
+    if (privateFile === undefined) items.push(item);
+    else blockedItems.push({ ...item, privateFile });
+  }
   const planner = new MergePlanner(loaded, imports);
 
   const steps: Step[] = [];
   const skippedItems: ProjectItem[] = [];
   const leftOutItems: ProjectItem[] = [];
   const sectionNotices: string[] = [];
-  const { steps: promotions } = await planPromotions(loaded, { isMerged: true });
+  const privateIds = new Set(blockedItems.filter(isPrivate).map(({ versions }) => versions.at(-1)?.id));
+  const promotionPlan = await planPromotions(loaded, { isMerged: true });
+  const promotions = promotionPlan.steps.filter(({ id }) => !privateIds.has(id));
   const promotedIds = new Set(promotions.map(({ id }) => id));
   for (const item of items.filter(({ versions }) => !promotedIds.has(versions.at(-1)?.id ?? ''))) {
     // Ignore a draft that this branch lacks. Its pull request may still be open, and an abandoned one does no harm.
     const lacksDraft = item.draft !== undefined && (item.state === 'behind' || item.state === 'unmerged');
-    if (lacksDraft && (await imports?.isSourceNewer(item)) !== true) continue;
+    if (lacksDraft && !(await planner.isSourceNewer(item))) continue;
 
     const version = await planner.planVersion(item);
     const step = version && toBulkStep(item, version);
@@ -205,6 +263,10 @@ export async function planMergeShare(loaded: LoadedProject, { imports }: Change<
   }
   const ruleSteps = (rulePlan?.entries ?? []).map(toVersionStep);
 
+  const privateItems = [...blockedItems, ...(rulePlan?.privateItems ?? [])];
+  const undatedCount =
+    skippedItems.filter((item) => planner.undatedItems.has(item)).length + (rulePlan?.undatedCount ?? 0);
+
   return {
     steps: [...promotions, ...steps, ...ruleSteps].map((step) => ({ ...step, takesEffectNow: true })),
     skipped: {
@@ -214,10 +276,15 @@ export async function planMergeShare(loaded: LoadedProject, { imports }: Change<
       blockedCount: blockedItems.length,
     },
     leftOutItems,
+    exposedItems: privateItems.filter(isExposed),
     notices: [
+      ...(await describeUndated(folder.project.root, undatedCount)),
       ...(await describeUnreadEntryFiles(folder.project)),
       ...describeHiddenEntries({ overshared }),
-      ...describePrivateItems(blockedItems, true),
+      ...describePrivateItems(
+        privateItems.filter((item) => !isExposed(item)),
+        true,
+      ),
       ...sectionNotices,
       ...(rulePlan?.notices ?? []),
     ],

@@ -6,7 +6,6 @@
 
 import { lazy } from '../../base/lazy';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
-import { readCommitTime } from '../../machine/git/file-history';
 import type { PublishedEntry, StoredEntry } from '../../model/entry/entry';
 import { groupRuleVersions } from '../../model/entry/rule-id';
 import type { Salts } from '../../model/entry/salts';
@@ -25,17 +24,21 @@ import { openProjectSession } from '../transport/address-failover';
 import { type HubSession, withSession } from '../transport/hub-session';
 import { planAdoption } from './adoption-changes';
 import { containsNewestVersion } from './committed-version';
-import { describePrivateItems, type ProjectItem } from './project-item';
+import { isPrivate, type ProjectItem } from './project-item';
 import type { ProjectStates } from './project-states';
-import { findIntroduction, readRuleHistory } from './rule-history';
+import { readRuleHistory } from './rule-history';
 import { readRuleStates } from './rule-states';
 import { isWithheldRule, readRuleVersions, toRuleText } from './rule-versions';
+import { TextDater } from './text-age';
 
 export interface MergedRules {
   /** Rule versions, followed by adoption entries. */
   readonly entries: readonly PublishedEntry[];
-  /** Messages that explain why a private rule or an adoption entry isn't sent. */
+  /** Messages that explain why an adoption entry isn't sent. */
   readonly notices: readonly string[];
+  readonly privateItems: readonly ProjectItem[];
+  /** How many rules are skipped only because the clone lacks the history to date their text. */
+  readonly undatedCount: number;
   /** The rules that aren't sent, and those that were never merged. */
   readonly skipped: Pick<ProjectStates, 'items' | 'conflicts'>;
 }
@@ -106,19 +109,27 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
     return containsNewestVersion((await readHistory())?.get(ruleId) ?? [], versionsSoFar);
   };
 
+  const dater = new TextDater(folder, connection.project);
+  let undatedCount = 0;
+
   // Whether this checkout may replace the hub's newest version of a rule.
-  const mayOverride = async (ruleId: string, newestVersion: StoredEntry | undefined): Promise<boolean> => {
+  const mayOverride = async (
+    ruleId: string,
+    content: string,
+    newestVersion: StoredEntry | undefined,
+  ): Promise<boolean> => {
     if (isRepository) return !isOutdated;
     if (newestVersion === undefined || editedRuleIds.has(ruleId)) return true;
     if (isOutdated) return false;
     if (newestVersion.client === connection.client || (await hasHadVersion(ruleId, newestVersion))) return true;
     // A teammate may have shared a correction that this user's clone doesn't have yet. Only a text that was written
     // later replaces it.
-    const introduction = findIntroduction((await readHistory())?.get(ruleId) ?? []);
-    return (
-      introduction !== undefined &&
-      Date.parse(newestVersion.received_at) < (await readCommitTime(root, introduction.commit))
-    );
+    const age = await dater.dateText({ id: ruleId, type: 'convention', versions: [] }, content, newestVersion);
+    if (age !== 'unknown') return age === 'newer';
+    // The first version corrects nothing, and the default branch has had a reviewed one.
+    if (newestVersion.supersedes === undefined || isReviewedVersion(newestVersion)) return true;
+    undatedCount++;
+    return false;
   };
 
   // While a rule file is invalid, a missing rule may only be unreadable.
@@ -172,7 +183,7 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
     } as const;
     if (nextVersion === undefined) {
       skippedRules.push({ ...skippedRule, state: 'retracted' });
-    } else if (await mayOverride(ruleId, newestVersion)) {
+    } else if (await mayOverride(ruleId, content, newestVersion)) {
       entries.push(head === undefined ? nextVersion : { ...nextVersion, meta: { via: head.via } });
     } else if (item?.newerVersion === undefined) {
       // A checkout can be too old for the job even if Git shows no newer version.
@@ -185,7 +196,9 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
   const adoption = await planAdoption({ root, isRepository, isMerged: true, salts }, log);
   return {
     entries: [...entries, ...adoption.entries],
-    notices: [...describePrivateItems(items, true), ...adoption.notices],
+    notices: adoption.notices,
+    privateItems: items.filter(isPrivate),
+    undatedCount,
     skipped: { items: [...skippedRules, ...unmergedRules], conflicts: errors },
   };
 }

@@ -133,6 +133,16 @@ export function describePrivate(item: PrivateFacts): string {
   return `${fact}, but readers still have what was shared earlier. ${advice}`;
 }
 
+/**
+ * Like {@link describePrivate}, for the CI job. Only its author can retract a version, and that is often the job, whose
+ * token has no such right.
+ */
+export function describeExposure({ privateFile = '', versions }: PrivateFacts): string {
+  const first = versions.find(({ sequence, redacted }) => sequence !== undefined && redacted !== true);
+  const problem = `${toSingleLine(privateFile)} is private, but readers still have what was shared earlier.`;
+  return `${problem} To hide that, an operator runs: ctx hub hide ${first?.sequence ?? ''}`;
+}
+
 /** @param includesUnshared also names the private files that readers have nothing of, which need no action */
 export function describePrivateItems(items: readonly PrivateFacts[], includesUnshared = false): string[] {
   return [...new Set(items.filter(includesUnshared ? isPrivate : isExposed).map(describePrivate))];

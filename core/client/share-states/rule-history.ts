@@ -32,13 +32,6 @@ export interface CommittedRule {
 /** Each rule's commits, newest first, keyed by the rule's entry ID. */
 export type RuleHistory = ReadonlyMap<string, readonly CommittedRule[]>;
 
-/**
- * Finds the commit that first gave a rule its present text. A later one with that text may only be the merge of a branch
- * that had an older text, which looks the same as a revert.
- */
-export const findIntroduction = (commits: readonly CommittedRule[]): CommittedRule | undefined =>
-  commits.findLast(({ sha256 }) => sha256 === commits[0]?.sha256);
-
 export interface RuleHistoryQuery {
   readonly root: string;
   readonly folders: readonly string[];

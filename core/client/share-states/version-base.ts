@@ -53,7 +53,10 @@ const SECOND_MS = 1_000;
  * Whether a commit was made after another machine shared this version.
  * @param commitMs epoch milliseconds
  */
-export function isCommittedAfter({ received_at: sharedAt }: EntryVersion, commitMs: number | undefined): boolean {
+export function isCommittedAfter(
+  { received_at: sharedAt }: Pick<EntryVersion, 'received_at'>,
+  commitMs: number | undefined,
+): boolean {
   if (commitMs === undefined) return false;
   return sharedAt === undefined || Date.parse(sharedAt) < commitMs + SECOND_MS;
 }

@@ -43,7 +43,7 @@ const TO_SET_UP_AGENTS = 'To set up your AI agents and their hooks: ctx agent in
 const TO_FIX = 'To apply the fixes that rules offer: ctx check --fix';
 const TO_SEE_USERS = 'To list users: ctx hub people';
 const TO_SHARE =
-  'To share one entry: ctx share --id <id>. Edits: ctx share --changed. Everything in this branch: ctx share --merged';
+  'To share one entry: ctx share --id <id>. Edits: ctx share --changed. Everything on the default branch: ctx share --merged';
 const TO_SEE_HISTORY = 'To see who changed an entry, and how: ctx history <id>';
 const TO_SEE_RULE_HISTORY =
   'For the shared versions of a rule: ctx history <rule>. For its files: git log -p -- .context/rules .context/followed';

@@ -27,6 +27,8 @@ export interface DefaultBranch {
   readonly remoteUrl?: string;
   /** Whether the remote is someone's working copy, whose branches may have commits that the team never got. */
   readonly isInWorkingCopy: boolean;
+  /** Whether the remote's `HEAD` names it. Otherwise, it was chosen by its name or by the setting. */
+  readonly isRemoteHead?: boolean;
   /** In a clone with an upstream, the default branch of the remote that doesn't decide. */
   readonly otherRef?: string;
 }
@@ -80,9 +82,8 @@ export async function findDefaultBranch(cwd: string, askOthers?: AskGit): Promis
 }
 
 /** Whether a branch was chosen only for lack of a better one, in a repository that has a remote. */
-function isGuess({ ref, name, remoteUrl }: DefaultBranch, { refs, remoteUrls }: BranchFacts): boolean {
+function isGuess({ name, remoteUrl, isRemoteHead = false }: DefaultBranch, { remoteUrls }: BranchFacts): boolean {
   if (remoteUrl === undefined) return remoteUrls.size > 0;
-  const isRemoteHead = refs.get(`${ref.slice(0, -name.length)}HEAD`)?.target === ref;
   return !isRemoteHead && name !== 'main' && name !== 'master';
 }
 
@@ -144,7 +145,9 @@ async function chooseBranch(
     const isInWorkingCopy = isWorkingCopyUrl(remoteUrl, cwd);
     // A working copy's HEAD is whichever branch its owner had checked out.
     const branch = findAmong(`refs/remotes/${remote}/`, isInWorkingCopy ? [...names, 'HEAD'] : ['HEAD', ...names]);
-    return branch && { ...branch, remoteUrl, isInWorkingCopy };
+    if (branch === undefined) return undefined;
+    const isRemoteHead = refs.get(`refs/remotes/${remote}/HEAD`)?.target === branch.ref;
+    return { ...branch, remoteUrl, isInWorkingCopy, isRemoteHead };
   };
 
   const local = findAmong(LOCAL_PREFIX, names);

@@ -104,6 +104,41 @@ export async function readLastCommit(root: string, files: readonly string[] = []
   return hash === undefined ? undefined : { hash, timeMs: Number(seconds) * 1_000 };
 }
 
+export interface DatedCommit {
+  readonly hash: string;
+  /** The first one. A shallow clone's oldest commit has none, like the first commit of all. */
+  readonly parent: string | undefined;
+  /** In epoch milliseconds. */
+  readonly committedAtMs: number;
+  /** Like `committedAtMs`, but a rebase doesn't change it. */
+  readonly writtenAtMs: number;
+}
+
+/**
+ * Lists commits, or none if Git fails.
+ * @param revisions revisions and options in `git log` syntax
+ */
+export async function listDatedCommits(
+  root: string,
+  revisions: readonly string[],
+  pathspecs: readonly string[] = [],
+): Promise<DatedCommit[]> {
+  const log = await tryGit(root, [
+    ...PLAIN_LOG,
+    '--no-patch',
+    '--format=%H %ct %at %P',
+    ...revisions,
+    '--',
+    ...pathspecs,
+  ]);
+  return splitNonEmpty(log ?? '', '\n').map((line) => {
+    const [hash = '', committedAt, authoredAt, parent = ''] = line.split(' ');
+    const committedAtMs = Number(committedAt) * 1_000;
+    const writtenAtMs = Math.min(committedAtMs, Number(authoredAt) * 1_000);
+    return { hash, parent: parent === '' ? undefined : parent, committedAtMs, writtenAtMs };
+  });
+}
+
 /** The maximum number of commits to read. The limit keeps repositories with long histories from being slow. */
 const MAX_COMMITS = 20_000;
 

@@ -35,6 +35,8 @@ describe('unusual states of Git (needs Git)', () => {
     assert.match(await addRival(ada, id), /as a draft until it is merged/);
     assert.deepEqual(await readStages(), UNMERGED);
     commit(ada);
+    assert.equal((await ada.ctx(['share', '--merged'])).code, 78);
+    git(ada, 'branch', '-f', 'main');
     await output(ada, 'share', '--merged');
     assert.deepEqual(await readStages(), ['current: Short timeout', 'obsolete: Payment timeout']);
   });

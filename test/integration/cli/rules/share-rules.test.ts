@@ -153,12 +153,12 @@ describe('rules on a hub (needs Git)', () => {
   it('are not deleted or rolled back by a typo, another branch or an outdated clone', async () => {
     const outdated = clone(source);
     await connect(outdated, hub, ['--client', 'bob@desk']);
-    git(source, 'checkout', '-qb', 'feature');
     retitle(source, 'Second');
     writeRule(source, 'new', '# New\n');
     commit(source);
     succeeded(await source.ctx(['share', '--merged']));
-    git(source, 'checkout', '-q', 'main');
+    git(source, 'branch', 'feature');
+    git(source, 'reset', '-q', '--hard', 'HEAD~1');
     succeeded(await source.ctx(['share', '--changed']));
     retitle(outdated, 'Based on the first');
     succeeded(await outdated.ctx(['share', '--changed']));

@@ -87,7 +87,7 @@ describe('outdated versions (needs Git)', () => {
     assert.match(shop.read(FILE), /What is the limit\?[^]*\*\*Confirmed\*\*/);
     assert.match(await change(shop, 'Uplods', 'Uploads'), HELD);
     commit(shop);
-    assert.match(await run(shop, 'publish', '--merged'), HELD);
+    assert.equal((await shop.ctx(['publish', '--merged'])).code, 78);
     await rejected(shop, ['publish', '--id', 'size']);
     await rejected(shop, ['review', 'retire', 'size']);
     await rejected(shop, ['add', 'convention', 'No limit', '--replaces', 'size', '--share']);

@@ -93,11 +93,13 @@ story('private files in a project without a mirror', () => {
     for (const edit of ['', ' in secret']) {
       for (const [file, text] of Object.entries(SHARED_FILES))
         write(file, PRIVATE + text.replace(/^#[^<\n]*\w/, `$&${edit}`));
-      for (const args of [['status'], ['sync'], ['share', '--changed'], ['share', '--merged']]) {
+      for (const args of [['status'], ['sync'], ['share', '--changed']]) {
         const output = await readOutput(...args);
         assert.equal(output.match(/readers still have .*ctx retract \S+/g)?.length, 3, `${args.join(' ')}: ${output}`);
         assert.doesNotMatch(output, /share --changed/);
       }
+      const { code, stderr } = await shop.run('share', '--merged');
+      assert.deepEqual([code, stderr.match(/readers still have .*ctx hub hide \d+/g)?.length], [65, 3], stderr);
     }
     const lenses = await listLenses();
     for (const id of ['cfo', 'sale']) assert.deepEqual(lenses[id], { isExposed: false, retracts: undefined });
@@ -118,8 +120,9 @@ story('private files in a project without a mirror', () => {
     await shop.print('share', '--id', 'lease');
     write('.context/entries/decisions/lease.md', PRIVATE + formatEntry('lease'));
     mergeBranch(shop);
-    await shop.print('share', '--merged');
+    assert.equal((await shop.run('share', '--merged')).code, 65);
     assert.deepEqual(await listShared(), ['About lease: draft']);
+    await shop.print('retract', 'lease');
   });
 
   it('retires a deleted private file with the text that readers had', async () => {

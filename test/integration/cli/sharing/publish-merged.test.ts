@@ -132,7 +132,7 @@ story('ctx publish --merged (needs Git)', () => {
 
   it('a job reports what it skips, and fails if a merge conflict blocks a file', async () => {
     const old = await job();
-    git(old, 'checkout', '-q', 'HEAD~1');
+    git(old, 'reset', '-q', '--hard', 'HEAD~1');
     const { stdout, stderr } = succeeded(await old.ctx(['publish', '--merged']));
     assert.match(stdout, /^Nothing to share/m, 'an earlier job that runs again changes nothing');
     assert.match(stderr, /a newer version on the default branch[^]*Units stand last/);
@@ -169,7 +169,7 @@ story('ctx publish --merged (needs Git)', () => {
     await share();
     assert.equal(await standing(), 'past');
     const old = await job();
-    git(old, 'checkout', '-q', 'HEAD~1');
+    git(old, 'reset', '-q', '--hard', 'HEAD~1');
     const earlier = { ...old.env, GIT_COMMITTER_DATE: '2020-01-31T09:30:00Z' };
     git({ dir: old.dir, env: earlier }, 'commit', '-q', '--amend', '--no-edit');
     succeeded(await old.ctx(['publish', '--merged']));
