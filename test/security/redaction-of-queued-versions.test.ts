@@ -46,7 +46,17 @@ describe('T16: a queued newer version', () => {
   /** Shares an entry, then a newer version that cannot be sent. */
   async function leak(id: string): Promise<void> {
     succeeded(
-      await shop.ctx(['add', 'decision', `The gate opens to ${id}`, ...DECISION_FIELDS, '--id', id, '--share']),
+      await shop.ctx([
+        'add',
+        'decision',
+        `The gate opens to ${id}`,
+        ...DECISION_FIELDS,
+        '--decision',
+        `Build ${id}`,
+        '--id',
+        id,
+        '--share',
+      ]),
     );
     await hub.stop();
     edit('Two services', 'Three services');
@@ -127,7 +137,17 @@ describe('T16: a queued newer version', () => {
   it('retract lists the copies left over from a previous hub', async () => {
     const old = hub;
     succeeded(
-      await shop.ctx(['add', 'decision', 'The gate opens to moved', ...DECISION_FIELDS, '--id', 'moved', '--share']),
+      await shop.ctx([
+        'add',
+        'decision',
+        'The gate opens to moved',
+        ...DECISION_FIELDS,
+        '--decision',
+        'Move it',
+        '--id',
+        'moved',
+        '--share',
+      ]),
     );
     hub = await startHub();
     await connect(shop, hub);
