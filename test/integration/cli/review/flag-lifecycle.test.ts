@@ -144,7 +144,7 @@ story('the life of flags and replacements', () => {
   });
 
   it('retracting a replacement does not share unshared edits to the restored entry', async () => {
-    await add(shop, 'floats', 'Prices use floats', '--replaces', 'cents');
+    await add(shop, 'floats', 'Prices use floats', '--decision', 'Round late', '--replaces', 'cents');
     edit('Amounts are cents', 'A private note.');
     assert.match(await run(shop, 'retract', 'floats'), /Current again: .*not shared yet/);
     assert.equal((await listed(shop, 'Amounts are cents'))?.standing, 'holds');
