@@ -8,6 +8,7 @@ import { shellQuote } from '../../../core/base/shell-quote';
 import { requireValidConfig } from '../../../core/client/follow/update-sources';
 import { findProject, projectPaths } from '../../../core/client/project/project-directory';
 import { readConnection } from '../../../core/client/state/connection-file';
+import { HUB_INPUTS, readWorkflow } from '../../../core/integrations/ci/kept-inputs';
 import { getProjectSuffix, getShareSecretName } from '../../../core/integrations/ci/project-slug';
 import {
   addGitLabInclude,
@@ -243,9 +244,10 @@ export async function setUpCi(
 
   const suffix = getProjectSuffix(folder, sha256Hex);
   const workflowName = `ctx${suffix}`;
-  const previousFeatures = readEnabledFeatures(
-    readRepositoryFile(repositoryRoot, getWorkflowFile(repositoryRoot, host, workflowName)),
-  );
+  const previousText = readRepositoryFile(repositoryRoot, getWorkflowFile(repositoryRoot, host, workflowName));
+  const previousFeatures = readEnabledFeatures(previousText);
+  const replacedInputs = options.hub === undefined ? [] : [...HUB_INPUTS];
+  if (options.connect === true) replacedInputs.push('share');
   const workflow: WorkflowOptions = {
     origin: resolveOrigin(options.from, context.version),
     folder,
@@ -256,6 +258,7 @@ export async function setUpCi(
     shareSecretName: getShareSecretName(suffix),
     hubAddress: options.hub === undefined ? previousFeatures.hubAddress : parseHubOption(options.hub, host),
     autoMerge: options.autoMerge === true,
+    replacedInputs,
     scheduleMinute: Number.parseInt(sha256Hex(path.basename(root)).slice(0, 6), 16) % 60,
     runnerLabels: options.runsOn && parseRunnerLabels(options.runsOn),
   };
@@ -284,6 +287,8 @@ export async function setUpCi(
     const connection = await readConnection(projectPaths(root), io.env);
     io.stderr(`${listNextSteps(host, root, workflow, connection?.project).join('\n')}\n`);
   }
+  if (readWorkflow(previousText) === undefined)
+    io.stderr("Warning: The old file wasn't valid YAML, so its inputs weren't kept.\n");
   if (previousFeatures.autoMerge && !workflow.autoMerge)
     io.stderr('Warning: Updates no longer merge automatically. To undo this, run again with --auto-merge --force.\n');
 }

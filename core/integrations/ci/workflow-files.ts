@@ -4,6 +4,7 @@ import { isMap, isNode, isScalar, isSeq, parseAllDocuments, stringify, visit } f
 import { HubError } from '../../base/errors';
 import { parseYaml, reportDuplicateKeys } from '../../base/parse-yaml';
 import { toSingleLine } from '../../model/entry/untrusted-text';
+import { keepInputs, readInclude, readStepInputs } from './kept-inputs';
 
 /** The repository and version that a job installs ctx from. */
 export interface CtxOrigin {
@@ -29,6 +30,8 @@ export interface WorkflowOptions {
   /** The hub's public address, if the jobs sign in with ID tokens instead of secrets. */
   readonly hubAddress?: string | undefined;
   readonly autoMerge: boolean;
+  /** The inputs that the user's options replace. The others keep the values that they have in the current file. */
+  readonly replacedInputs?: readonly string[];
   /** The minute of the weekly update. It varies, so that an organization's jobs don't all start together. */
   readonly scheduleMinute: number;
   /** The labels that a runner must have. If undefined, the jobs keep the runners that they have in the current file. */
@@ -170,6 +173,9 @@ function chooseRunner(job: string, { runnerLabels }: WorkflowOptions, currentTex
   );
 }
 
+/** Merging without a review needs its option each time. */
+const listDecidedInputs = ({ replacedInputs = [] }: WorkflowOptions): string[] => ['auto-merge', ...replacedInputs];
+
 function formatActionsJob(job: ActionsJob, action: string, options: WorkflowOptions, currentText: string): string[] {
   const condition = job.events.map((event) => `github.event_name == '${event}'`).join(' || ');
   const permissions = options.hubAddress === undefined ? job.permissions : `${job.permissions}, id-token: write`;
@@ -177,6 +183,7 @@ function formatActionsJob(job: ActionsJob, action: string, options: WorkflowOpti
   const inputs = [`job: ${job.name}`];
   if (options.folder !== '') inputs.push(`directory: ${toYamlString(options.folder)}`);
   inputs.push(...job.inputs);
+  const keptInputs = keepInputs(inputs, readStepInputs(currentText, job.name), listDecidedInputs(options));
 
   return [
     `  ${job.name}:`,
@@ -189,7 +196,7 @@ function formatActionsJob(job: ActionsJob, action: string, options: WorkflowOpti
     '        with: { persist-credentials: false }',
     `      - uses: ${action}`,
     '        with:',
-    ...inputs.map((input) => `          ${input}`),
+    ...keptInputs.map((input) => `          ${input}`),
   ];
 }
 
@@ -251,11 +258,20 @@ export function formatGitLabInclude(options: WorkflowOptions, pipelineText: stri
   if (sharesEntries) inputs.push('share: true');
   if (autoMerge) inputs.push('auto-merge: true');
 
+  const current = readInclude(currentText);
+  const decidedInputs = ['ref', ...listDecidedInputs(options)];
+  // A team may clone the same project from another address.
+  if (server !== undefined || current.project !== path) decidedInputs.push('repository');
+  // GitLab refuses a pipeline that names a stage which it no longer has.
+  const currentStage = String(current.inputs['stage']);
+  if (stages.length > 0 && !stages.includes(currentStage) && !currentStage.startsWith('.')) decidedInputs.push('stage');
+  const keptInputs = keepInputs(inputs, current.inputs, decidedInputs);
+
   const lines = ['include:'];
   if (server === GITHUB_URL)
     lines.push(`  - remote: https://raw.githubusercontent.com/${path}/${ref}/templates/ctx.yml`);
   else lines.push(`  - project: ${path}`, `    ref: ${toYamlString(ref)}`, '    file: /templates/ctx.yml');
-  lines.push('    inputs:', ...inputs.map((input) => `      ${input}`));
+  lines.push('    inputs:', ...keptInputs.map((input) => `      ${input}`));
   if (tags !== undefined) lines.push(`.${name}-job:`, `  tags: ${tags}`);
   return joinLines(lines);
 }

@@ -133,6 +133,34 @@ describe('ctx ci setup (needs Git)', () => {
     });
   }
 
+  const STEP_INPUTS = ['strict: true', 'comment: false', 'hub-token: ${{ secrets.OUR_HUB }}'];
+  for (const [host, file, anchor, inputs] of [
+    ['github', WORKFLOW, /^( +)hub-token: .*/m, STEP_INPUTS],
+    ['gitea', '.gitea/workflows/ctx.yml', /^( +)hub-token: .*/m, STEP_INPUTS],
+    [
+      'gitlab',
+      '.gitlab/ctx.yml',
+      /^( +)repository: .*/m,
+      ['repository: $MIRROR', 'strict: true', 'image: our/node:26'],
+    ],
+  ] as const) {
+    it(`on ${host}, keeps the inputs that it finds, except auto-merge`, async () => {
+      const shop = createRepository({});
+      const setUp = async (version: string, ...args: string[]): Promise<string> => {
+        succeeded(await shop.ctx(['ci', 'setup', '--host', host, '--from', `acme/ctx-hub@${version}`, ...args]));
+        return readFile(shop, file);
+      };
+      const generated = await setUp('v1', '--auto-merge');
+      const edited = generated.replace(anchor, (_, indent: string) => inputs.map((input) => indent + input).join('\n'));
+      writeFiles(shop, { [file]: edited.replaceAll('\n', '\r\n') });
+
+      const expected = edited.replaceAll('v1', 'v2').replace(/ +auto-merge: true\n/, '');
+      const upgraded = await setUp('v2', '--force');
+      assert.deepEqual(parse(upgraded), parse(expected));
+      assert.equal(await setUp('v2'), upgraded);
+    });
+  }
+
   it("rejects --hub on Gitea, and anything but a hub's public address", async () => {
     const shop = createRepository({});
     for (const [host, address, message] of [
