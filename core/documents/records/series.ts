@@ -68,6 +68,27 @@ function findSeparateTopics(topics: ReadonlyMap<string, readonly NamedRecord[]>)
   return new Set(runs.filter(isSeparate).map(({ topic }) => topic));
 }
 
+/** Whether a home is only a topic at the project's root, such as `storage`, and not a folder such as `adr` or a log. */
+const isRootTopic = (home: string): boolean => !home.includes('/') && findHome(home) === undefined && !isLogName(home);
+
+/** Joins the series of the topic folders at the root that share one run of numbers. They all have the same prefix. */
+function joinRootTopics<R extends NamedRecord>(series: readonly Series<R>[]): readonly Series<R>[] {
+  const atRoot = series.filter(({ home, prefix }) => prefix !== '' && isRootTopic(home));
+  const separate = findSeparateTopics(new Map(atRoot.map(({ home, records }) => [home, records])));
+  const topics = atRoot.filter(({ home }) => !separate.has(home));
+  const [first, second] = topics;
+  if (first === undefined || second === undefined) return series;
+
+  const isNewTopic = (topic: string): boolean => isRootTopic(topic) && !separate.has(topic);
+  const joined: Series<R> = {
+    home: '',
+    prefix: first.prefix,
+    records: topics.flatMap(({ records }) => records),
+    covers: (file) => isNewTopic(getTopic(file)) || topics.some(({ covers }) => covers(file)),
+  };
+  return [joined, ...series.filter((other) => !topics.includes(other))];
+}
+
 /** Groups records by their label's prefix, then by their home, and then splits off the separately numbered topics. */
 export function listSeries<R extends NamedRecord>(records: readonly R[]): Series<R>[] {
   const getPlace = ({ path }: R): string => (isLogName(getName(path)) ? path : getTopic(path));
@@ -75,13 +96,14 @@ export function listSeries<R extends NamedRecord>(records: readonly R[]): Series
 
   const series: Series<R>[] = [];
   for (const [prefix, group] of byPrefix) {
+    const withPrefix: Series<R>[] = [];
     const topicsByHome = Map.groupBy([...Map.groupBy(group, getPlace)], ([topic]) => getHome(topic));
     for (const [home, topics] of topicsByHome) {
       const separate = findSeparateTopics(new Map(topics));
       /** Returns the topic if it has its own run of numbers, and undefined if it shares its home's. */
       const getRun = (topic: string): string | undefined => (topic !== home && separate.has(topic) ? topic : undefined);
       for (const [run, members] of Map.groupBy(topics, ([topic]) => getRun(topic))) {
-        series.push({
+        withPrefix.push({
           home: run ?? home,
           prefix,
           records: members.flatMap(([, inTopic]) => inTopic),
@@ -89,6 +111,7 @@ export function listSeries<R extends NamedRecord>(records: readonly R[]): Series
         });
       }
     }
+    series.push(...joinRootTopics(withPrefix));
   }
   return series;
 }

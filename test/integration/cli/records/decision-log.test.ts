@@ -53,6 +53,32 @@ describe('a decision log', () => {
       });
     }
 
+    const SHARED_RUN = [
+      'network/001-a.md',
+      'storage/002-b.md',
+      'network/003-c.md',
+      'storage/004-d.md',
+      'network/005-e.md',
+    ];
+    const OWN_RUNS = [
+      'network/001-a.md',
+      'network/002-b.md',
+      'network/003-c.md',
+      'storage/001-d.md',
+      'storage/002-e.md',
+    ];
+    for (const [expected, files] of [
+      ['storage/006-new.md', SHARED_RUN],
+      ['storage/003-new.md', OWN_RUNS],
+    ] as const) {
+      it(`is ${expected} beside ${files.join(', ')} at the root`, async () => {
+        const toText = (file: string): string => formatAdr(`ADR ${file.replaceAll(/\D/g, '')}: Choice ${file.at(-4)}`);
+        const shop = createRepository(Object.fromEntries(files.map((file) => [file, toText(file)])));
+        await shop.print('add', 'decision', 'New', '-m', 'Why not.', '--adr-folder', path.dirname(expected));
+        assert.equal(git(shop, 'ls-files', '--others', '--exclude=.context').trim(), expected);
+      });
+    }
+
     async function add(shop: Folder): Promise<readonly [file: string, text: string]> {
       const { path: file } = await shop.json<{ path: string }>('add', 'decision', 'New', '-m', 'Why not.', '--adr');
       return [file, fs.readFileSync(path.join(shop.cwd, file), 'utf8')];
