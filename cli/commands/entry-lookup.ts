@@ -79,8 +79,12 @@ async function rejectUnknownId(catalog: Catalog, reference: string, { io }: IoCo
 }
 
 /** Looks an entry up, and also among those that are for the user, but that the subscription leaves out. */
-async function findEntry(catalog: Catalog, reference: string, io: IoContext['io']): Promise<ResolvedEntry | undefined> {
-  const [found] = await catalog.get([reference]);
+async function findEntry(
+  catalog: Catalog,
+  reference: string,
+  { io, willWrite }: LookupContext,
+): Promise<ResolvedEntry | undefined> {
+  const [found] = await catalog.get([reference], { willWrite });
   // The replies on one of the project's own entries may be missing too.
   const unsubscribed = found?.entry.source === 'hub' ? undefined : await catalog.openUnsubscribed();
   if (unsubscribed === undefined) return found && { ...found, catalog };
@@ -101,7 +105,7 @@ export async function resolveEntry(reference: string, { io, willWrite }: LookupC
   const paths = await requireReadableProject(io.cwd, io.env, createNoticePrinter(io));
   const reader = await syncBeforeRead(paths, io, { willWrite });
   const catalog = await openCatalog(paths, io, { reader, needsLineNumbers: true });
-  return (await findEntry(catalog, reference, io)) ?? rejectUnknownId(catalog, reference, { io });
+  return (await findEntry(catalog, reference, { io, willWrite })) ?? rejectUnknownId(catalog, reference, { io });
 }
 
 /** Returns a context whose current folder is a project that is connected to the link's hub. */
@@ -139,7 +143,8 @@ export async function resolveEntryOrGuide(
   const options = { needsLineNumbers: true, onWarning, onProgress: createProgressPrinter(io) };
   const catalog = await openCatalog(paths, io, { ...options, reader: await syncBeforeRead(paths, io) });
 
-  const findIfProject = async (id: string) => (noProjectError === undefined ? findEntry(catalog, id, io) : undefined);
+  const findIfProject = async (id: string) =>
+    noProjectError === undefined ? findEntry(catalog, id, { io }) : undefined;
   const section = parseSectionReference(reference);
   const inSection = section && (await findIfProject(section.page));
   if (inSection?.entry.path !== undefined) return { ...inSection, heading: section?.heading };

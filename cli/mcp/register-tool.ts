@@ -80,5 +80,5 @@ export async function requireEntry(
   { id, folder }: { readonly id: string; readonly folder?: string | undefined },
 ): Promise<EntryView> {
   const { catalog } = await knowledgeBase.open(folder);
-  return getRequestedVersion(id, requireMatch((await catalog.get([id], AGENT_POLICY))[0]));
+  return getRequestedVersion(id, requireMatch((await catalog.get([id], { ...AGENT_POLICY, willWrite: true }))[0]));
 }

@@ -39,13 +39,18 @@ export function loadByReferences(source: CatalogSource, references: readonly str
 /**
  * Loads the decision records that a label or path may mean. If this project has records of its own, a name without a
  * project never means another project's.
+ * @param skipsFiles returns only what the hub has besides this checkout's files
  */
-function loadRecords(source: CatalogSource, reference: RecordReference): Promise<EntryView[]> {
+function loadRecords(
+  source: CatalogSource,
+  reference: RecordReference,
+  { skipsFiles = false } = {},
+): Promise<EntryView[]> {
   const { project } = source.options;
   return source.read({ project: reference.project }, ({ sql, view, localEntries, describeLocal, describeReceived }) => {
     const includesThisProject = reference.project === undefined || reference.project === project;
     const projectEntries = includesThisProject ? localEntries : [];
-    const matches = projectEntries.filter((entry) => isReferenced(entry, reference));
+    const matches = skipsFiles ? [] : projectEntries.filter((entry) => isReferenced(entry, reference));
     if (matches.length > 0 || sql === undefined || !view.types.includes('decision')) return describeLocal(matches);
 
     const origin = projectEntries.some(({ label }) => label !== undefined) ? project : reference.project;
@@ -64,6 +69,7 @@ export function toEntrySource(source: CatalogSource): EntrySource {
     checkout: {
       project,
       loadVersions: async () => (await source.loadIndex()).versions,
+      loadRecordsElsewhere: (reference) => loadRecords(source, { ...reference, project }, { skipsFiles: true }),
       loadRules: async () => {
         const { allEntries, originsBySource } = await source.loadRules();
         return { entries: source.describeRules(allEntries), originsBySource };

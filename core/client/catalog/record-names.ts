@@ -56,7 +56,7 @@ export class RecordNames {
     if (keys?.length === 0) return false;
     if (keys?.includes(numberOrId) === true) return true;
 
-    const lookup = lookUpEntries(toEntrySource(this.source), [this.toName(project, label)], {});
+    const lookup = lookUpEntries(toEntrySource(this.source), [this.toName(project, label)], { willWrite: true });
     const [found] = await lookup.catch(onHubError(() => []));
     return found !== undefined && (getEntryNumber(found.entry) ?? found.entry.id) === numberOrId;
   }

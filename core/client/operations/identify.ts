@@ -85,7 +85,7 @@ export async function lookUpAnywhere(
   reference: string,
   policy: LookupPolicy,
 ): Promise<EntryView | undefined> {
-  const [found] = await loaded.getCatalog().get([reference], policy);
+  const [found] = await loaded.getCatalog().get([reference], { ...policy, willWrite: true });
   return found?.version ?? found?.entry;
 }
 

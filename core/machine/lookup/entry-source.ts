@@ -21,6 +21,8 @@ export interface EntrySource {
   readonly checkout?: {
     readonly project: string;
     readonly loadVersions: () => Promise<LocalVersions | undefined>;
+    /** Loads the project's records that the hub has, and this checkout doesn't. */
+    readonly loadRecordsElsewhere: (reference: RecordReference) => Promise<readonly EntryView[]>;
     readonly loadRules: () => Promise<RuleFiles>;
     /** Resolves a path from the user's folder. */
     readonly toProjectPath: (file: string) => string;

@@ -130,6 +130,8 @@ export function matchEntry<E extends Identifiable>(
 export interface LookupPolicy {
   /** Whether to reject a part of an ID. Agents never shorten IDs, but they do mistype them. */
   readonly requiresFullId?: boolean | undefined;
+  /** Whether the entry is to be changed or answered, so that a wrong guess would do harm. */
+  readonly willWrite?: boolean | undefined;
 }
 
 async function withNewestVersion(source: EntrySource, match: EntryView): Promise<FoundEntry> {
@@ -161,7 +163,7 @@ function listReferences(texts: readonly string[]): string[] {
 export async function lookUpEntries(
   source: EntrySource,
   texts: readonly string[],
-  { requiresFullId = false }: LookupPolicy,
+  { requiresFullId = false, willWrite = false }: LookupPolicy,
 ): Promise<(FoundEntry | undefined)[]> {
   const references = listReferences(texts);
   if (references.length === 0) return texts.map(() => undefined);
@@ -189,7 +191,7 @@ export async function lookUpEntries(
     }
 
     // 3. A decision record's label or path.
-    const record = await findRecord(source, text);
+    const record = await findRecord(source, text, { willWrite });
     if (record !== undefined) return record;
 
     // 4. The ID of a first version that was retracted or hidden.

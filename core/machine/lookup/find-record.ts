@@ -2,7 +2,8 @@
 
 import { HubError } from '../../base/errors';
 import { escapeLine } from '../../model/entry/untrusted-text';
-import type { EntryView } from '../../reading/view/entry-view';
+import { isRemoval } from '../../model/lifecycle/verdicts';
+import { type EntryView, isInCheckout } from '../../reading/view/entry-view';
 import {
   keepNearest,
   keepBest,
@@ -32,11 +33,25 @@ function createAmbiguityError(text: string, candidates: readonly EntryView[], pr
 }
 
 /**
+ * Lists the records of other branches that have the label of this checkout's draft. Until one of them is merged and
+ * renumbered, a teammate who says "ADR-2" may mean either.
+ */
+async function listRivals(source: EntrySource, record: EntryView, reference: RecordReference): Promise<EntryView[]> {
+  if (reference.number === undefined || record.draft === undefined || !isInCheckout(record)) return [];
+  const others = (await source.checkout?.loadRecordsElsewhere(reference)) ?? [];
+  return others.filter(({ label, content }) => label === record.label && !isRemoval(content));
+}
+
+/**
  * Tries each way to read the text as a label or a path. The project's own records win over others, and among those, the
  * ones nearest to the user's folder.
  * @throws HubError `usage` if several records match, and none is nearer to the user's folder than the others
  */
-export async function findRecord(source: EntrySource, text: string): Promise<EntryView | undefined> {
+export async function findRecord(
+  source: EntrySource,
+  text: string,
+  { willWrite }: { readonly willWrite: boolean },
+): Promise<EntryView | undefined> {
   const { project = '', toProjectPath = (file: string) => file } = source.checkout ?? {};
   const references = parseRecordReferences(text);
   const typedPath = references[0]?.path;
@@ -50,7 +65,13 @@ export async function findRecord(source: EntrySource, text: string): Promise<Ent
     const matches = keepMeant(keepBest(await source.loadRecords(reference), isLocal), reference);
     const candidates = matches.every(isLocal) ? keepNearest(matches, here) : matches;
     if (candidates.length > 1) throw createAmbiguityError(text, candidates, project);
-    if (candidates.length === 1) return candidates[0];
+    const [record] = candidates;
+    if (record === undefined) continue;
+
+    const namesakes = [record, ...(willWrite ? await listRivals(source, record, reference) : [])];
+    const hasRival = keepNearest(namesakes, here).some((nearest) => nearest !== record);
+    if (hasRival) throw createAmbiguityError(text, namesakes, project);
+    return record;
   }
   return undefined;
 }
