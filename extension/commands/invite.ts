@@ -5,7 +5,14 @@ import { formatUtcTime } from '../../core/base/units';
 import { takeOneFileOffer } from '../../core/client/project/entry-files';
 import { transliterate } from '../../core/machine/lookup/typed-names';
 import { sanitizeName } from '../../core/model/entry/entry';
+import {
+  describeExistingUser,
+  type ExistingUser,
+  findExistingUsers,
+  suggestOtherName,
+} from '../../core/model/protocol/existing-user';
 import { formatInvitationMessage } from '../../core/model/protocol/invitation-link';
+import type { ClientInfo, PersonInfo } from '../../core/model/protocol/responses';
 import { isPersonName, RESERVED_NAMES } from '../../core/model/protocol/roles';
 import { queueNotification } from '../common/notification-queue';
 import { setContext, showInfo, showWarning } from '../common/vscode-helpers';
@@ -21,6 +28,7 @@ const MAX_NAME_LENGTH = 60;
 /** The output of `ctx hub invite --json`. */
 interface CreatedInvitation {
   readonly line: string;
+  readonly role: string;
   readonly expires_at: string;
   readonly only_here: boolean;
 }
@@ -47,6 +55,22 @@ async function askForName(): Promise<string | undefined> {
   return text === undefined ? undefined : toUserName(text);
 }
 
+type RunHubCommand = <T>(...args: string[]) => Promise<T>;
+
+async function findExistingUser(name: string, run: RunHubCommand): Promise<ExistingUser | undefined> {
+  const [{ people }, { clients }] = await Promise.all([
+    run<{ readonly people: PersonInfo[] }>('people'),
+    run<{ readonly clients: ClientInfo[] }>('client', 'list'),
+  ]);
+  return findExistingUsers(people, clients).get(name);
+}
+
+async function confirmSameUser(user: ExistingUser): Promise<boolean> {
+  const detail = `${describeExistingUser(user)} ${suggestOtherName(user.name)}`;
+  const question = `Is this for the same ${user.name}?`;
+  return (await vscode.window.showWarningMessage(question, { modal: true, detail }, 'Add a Machine')) !== undefined;
+}
+
 async function offerOneFilePerEntry({ paths }: Project): Promise<void> {
   if (await takeOneFileOffer(paths, process.env)) await showOneFileOffer(paths);
 }
@@ -62,14 +86,16 @@ export async function inviteTeammate(app: App, project: Project): Promise<void> 
   const name = await askForName();
   if (name === undefined) return;
 
+  const target = connection.isLocal ? ['--data-dir', hub.dataDir] : ['--addr', connection.address];
+  const run: RunHubCommand = (...args) =>
+    hub.runJsonCommand(project.paths.root, ['hub', ...args, ...target], INVITE_TIMEOUT_MS);
+  const existingUser = await findExistingUser(name, run);
+  if (existingUser !== undefined && !(await confirmSameUser(existingUser))) return;
+
   // Open the hub after the last question, so that canceling leaves it private.
   if (opening !== undefined) await hub.open(opening);
-  const target = connection.isLocal ? ['--data-dir', hub.dataDir] : ['--addr', connection.address];
-  const { line, expires_at, only_here } = await hub.runJsonCommand<CreatedInvitation>(
-    project.paths.root,
-    ['hub', 'invite', name, ...target],
-    INVITE_TIMEOUT_MS,
-  );
+  const roleArguments = ['--role', existingUser?.role ?? 'writer'];
+  const { line, role, expires_at, only_here } = await run<CreatedInvitation>('invite', name, ...roleArguments);
 
   const expiry = formatUtcTime(expires_at);
   const copy = (): Thenable<void> => vscode.env.clipboard.writeText(formatInvitationMessage(line, expiry));
@@ -77,7 +103,7 @@ export async function inviteTeammate(app: App, project: Project): Promise<void> 
   setContext('ctxHub.hasInvited', true);
   completeWalkthroughStep(app, 'invite');
 
-  const copied = `Copied an invitation for ${name}.`;
+  const copied = `Copied an invitation for ${name}, with the ${role} role.`;
   const copyAction = { title: 'Copy Again', run: copy };
   // Show this at once, because the user is waiting for it. Queue it too, so that the next offer comes after it.
   const shown = only_here

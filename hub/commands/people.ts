@@ -35,6 +35,7 @@ import { CERTIFICATE_AUTHORITY } from '../../core/model/protocol/token';
 import { addHubCommand, type HubCommandContext, type CommandRun, formatTable } from './command-helpers';
 import { requestHub, type HubFlags, addRemoteFlags } from './hub-request';
 import { parseInviteFile } from './invite-file';
+import { confirmExistingUser, fetchExistingUsers } from './invite-names';
 import { offerOneFilePerEntry, offerToOpenHub, suggestMirror, warnAboutPrivateHub } from './invite-offers';
 import { requestMark } from './redact-and-hide';
 import { warnOfUnconfirmedNodes } from './unconfirmed-nodes';
@@ -88,10 +89,12 @@ function warnAboutCertificate({ io }: CommandRun<InviteFlags>, invitation: Invit
 const formatInvitationJson = (
   name: string,
   { role, line: inviteCode, expires_at, only_here, adopted: adoptedClients, browser }: InviteResponse,
+  isExisting: boolean,
 ): string =>
   formatJsonOutput('hub_invitation', {
     name,
     role,
+    existing: isExisting,
     line: inviteCode,
     link: browser ? inviteCode : buildInvitationLink(inviteCode),
     browser,
@@ -100,23 +103,32 @@ const formatInvitationJson = (
     adopted: adoptedClients,
   });
 
+/** @returns whether the name is in use */
+async function confirmName(run: CommandRun<InviteFlags>, name: string, role: string | undefined): Promise<boolean> {
+  const user = isPersonName(name) ? (await fetchExistingUsers(run)).get(name) : undefined;
+  if (user !== undefined) await confirmExistingUser(run, user, role);
+  return user !== undefined;
+}
+
 async function inviteUser(run: CommandRun<InviteFlags>, name: string): Promise<void> {
   const { io, flags } = run;
+  const isExisting = await confirmName(run, name, flags.role);
+  if (isPersonName(name)) await offerToOpenHub(run);
   const invitation = await requestInvitation(run, name);
-  const { line: inviteCode, expires_at, only_here, adopted: adoptedClients } = invitation;
+  const { line: inviteCode, role, expires_at, only_here, adopted: adoptedClients } = invitation;
 
-  if (flags.json === true) io.stdout(formatInvitationJson(name, invitation));
+  if (flags.json === true) io.stdout(formatInvitationJson(name, invitation, isExisting));
   else if (flags.browser === true) {
     io.stdout(`${inviteCode}\n`);
     io.stderr(
-      `\nSend ${name} this link privately. It signs one browser in to the web UI. It works once, until ${formatUtcTime(expires_at)}.\n`,
+      `\nSend ${name} this link privately. It signs one browser in to the web UI, with the ${role} role. It works once, until ${formatUtcTime(expires_at)}.\n`,
     );
   } else {
     io.stdout(
       `ctx join ${shellQuote(inviteCode)}\n\n${buildInvitationLink(inviteCode)}\n${formatJoinPageLink(inviteCode)}`,
     );
     io.stderr(
-      `\nSend ${name} the command (for a terminal) or the link (for VS Code). In Cursor or VSCodium, paste either one into "Connect to a Hub…". The invitation works once, until ${formatUtcTime(expires_at)}.\n`,
+      `\nSend ${name} the command (for a terminal) or the link (for VS Code). In Cursor or VSCodium, paste either one into "Connect to a Hub…". The invitation gives the ${role} role. It works once, until ${formatUtcTime(expires_at)}.\n`,
     );
     await suggestMirror(run);
   }
@@ -136,6 +148,7 @@ async function inviteUser(run: CommandRun<InviteFlags>, name: string): Promise<v
  * machine token. The hub never sees the token's secret.
  */
 async function inviteAgent(run: CommandRun<InviteFlags>, name: string): Promise<void> {
+  await confirmName(run, name, 'reader');
   const { id, digest, text: getToken } = mintToken('mac');
   const machine = { id, name: 'agent', token_digest: digest };
   const {
@@ -221,6 +234,8 @@ async function inviteAll(run: CommandRun<InviteFlags>, file: string): Promise<vo
   const invitees = parseInviteFile(readSmallFileBytes(path.resolve(io.cwd, file)), file);
   if (invitees.length === 0) io.stderr(`ctx: ${file} contains no names, so nobody was invited.\n`);
 
+  await offerToOpenHub(run);
+  const existingUsers = await fetchExistingUsers(run);
   let lastInvitation: InviteResponse | undefined;
   for (const { line: lineNumber, name, role } of invitees) {
     if (name === '') {
@@ -229,10 +244,16 @@ async function inviteAll(run: CommandRun<InviteFlags>, file: string): Promise<vo
     }
 
     try {
+      const user = existingUsers.get(name);
+      if (user !== undefined) await confirmExistingUser(run, user, role ?? flags.role);
       const invitation = await requestInvitation(run, name, role);
+      // The file may list two people under one name.
+      existingUsers.set(name, { name, role: invitation.role });
       lastInvitation = invitation;
       const text = flags.browser === true ? invitation.line : `ctx join ${shellQuote(invitation.line)}`;
-      io.stdout(flags.json === true ? formatInvitationJson(name, invitation) : `${name}\t${text}\n`);
+      io.stdout(
+        flags.json === true ? formatInvitationJson(name, invitation, user !== undefined) : `${name}\t${text}\n`,
+      );
     } catch (error) {
       if (!(error instanceof HubError) || error.codeInfo.retry) throw error;
       io.stderr(`ctx: ${name} was not invited: ${error.message}\n`);
@@ -414,7 +435,6 @@ export function addPeopleCommands(hub: Command, context: HubCommandContext): voi
     // Validate the options first. `offerToOpenHub` may restart the hub, which is pointless for an invalid request.
     if (role !== undefined) parseRole(role);
     if (expires !== undefined) parseDuration(expires, '--expires');
-    if (name === undefined || isPersonName(name)) await offerToOpenHub(run);
     return name === undefined ? inviteAll(run, from ?? '') : inviteUser(run, name);
   };
 

@@ -5,6 +5,7 @@ import type { JSX } from 'preact';
 import { getErrorMessage } from '../../core/base/errors';
 import { shellCommand } from '../../core/base/shell-quote';
 import { DAY_MS, HOUR_MS } from '../../core/base/units';
+import { describeExistingUser, suggestOtherName } from '../../core/model/protocol/existing-user';
 import { buildInvitationLink } from '../../core/model/protocol/invitation-link';
 import { describeUnconfirmedNodes } from '../../core/model/protocol/unconfirmed-nodes';
 import type { HubOverview, PersonRow } from '../../core/model/protocol/web-api';
@@ -36,20 +37,31 @@ const InvitationFields = ({ line }: { readonly line: string }): JSX.Element => (
   </>
 );
 
+const findUser = (name: string): PersonRow | undefined =>
+  state.hubOverview.value?.people.find((person) => person.name === name.trim());
+
 /** Creates an invitation. The invite code is shown only once, because the hub stores only the code's digest. */
 async function invite({
   name: input = '',
   role,
   uses,
+  same,
 }: Readonly<Partial<Record<string, string>>>): Promise<JSX.Element> {
   const name = input.trim();
-  const isExistingUser =
-    state.hubOverview.peek()?.people.some((person) => person.name === name && person.role !== undefined) === true;
-  const options = isExistingUser ? {} : { role: role === 'reader' ? ('reader' as const) : ('writer' as const) };
+  // Another operator may have invited the name since this page was loaded.
+  await state.loadResource('/v1/hub');
+  const user = findUser(name);
+  if (user !== undefined && same !== name) throw new Error(`The name ${name} is taken.`);
+
+  const options =
+    user?.role !== undefined
+      ? { role: user.role }
+      : { role: role === 'reader' ? ('reader' as const) : ('writer' as const) };
   const browser = uses === 'browser';
   const request = { name, ...options, ...(browser && { browser }) };
   const {
     line,
+    role: givenRole,
     expires_at,
     only_here,
     adopted,
@@ -63,7 +75,7 @@ async function invite({
         {browser
           ? 'this link privately. It works once, in one browser'
           : 'one of the following. The invitation works once, on one machine'}
-        , and expires {formatLongDate(expires_at)}. It won’t be shown again.
+        , and expires {formatLongDate(expires_at)}. It gives the {givenRole} role, and won’t be shown again.
       </p>
       {browser ? <CopyField name="Sign-in link" text={line} /> : <InvitationFields line={line} />}
       {link?.warning === undefined || only_here ? null : <p class="notice">{link.warning}</p>}
@@ -82,32 +94,58 @@ async function invite({
   );
 }
 
-const InviteDialog = (): JSX.Element => (
-  <ConfirmDialog title="Invite a user" verb="Invite" send={invite}>
+const SameUserQuestion = ({ user }: { readonly user: PersonRow }): JSX.Element => (
+  <>
+    <p class="notice">
+      {describeExistingUser(user)} {suggestOtherName(user.name)}
+    </p>
     <label>
-      Name
-      <input name="name" required maxLength={64} placeholder="ada" autocomplete="off" spellcheck={false} />
+      <input type="checkbox" name="same" value={user.name} required /> This is for the same {user.name}
     </label>
-    <fieldset>
-      <legend>They will use</legend>
-      <label>
-        <input type="radio" name="uses" value="ctx" checked /> VS Code or a terminal
-      </label>
-      <label>
-        <input type="radio" name="uses" value="browser" /> Only a browser
-      </label>
-    </fieldset>
-    <fieldset>
-      <legend>Access</legend>
-      <label>
-        <input type="radio" name="role" value="writer" checked /> Read, reply and share
-      </label>
-      <label>
-        <input type="radio" name="role" value="reader" /> Read only
-      </label>
-    </fieldset>
-  </ConfirmDialog>
+  </>
 );
+
+function InviteDialog(): JSX.Element {
+  const name = useSignal('');
+  const user = findUser(name.value);
+  return (
+    <ConfirmDialog title="Invite a user" verb="Invite" send={invite}>
+      <label>
+        Name
+        <input
+          name="name"
+          required
+          maxLength={64}
+          placeholder="ada"
+          autocomplete="off"
+          spellcheck={false}
+          onInput={(event) => (name.value = event.currentTarget.value)}
+        />
+      </label>
+      {user === undefined ? null : <SameUserQuestion key={user.name} user={user} />}
+      <fieldset>
+        <legend>They will use</legend>
+        <label>
+          <input type="radio" name="uses" value="ctx" checked /> VS Code or a terminal
+        </label>
+        <label>
+          <input type="radio" name="uses" value="browser" /> Only a browser
+        </label>
+      </fieldset>
+      {user?.role !== undefined ? null : (
+        <fieldset>
+          <legend>Access</legend>
+          <label>
+            <input type="radio" name="role" value="writer" checked /> Read, reply and share
+          </label>
+          <label>
+            <input type="radio" name="role" value="reader" /> Read only
+          </label>
+        </fieldset>
+      )}
+    </ConfirmDialog>
+  );
+}
 
 /**
  * Hides a removed user's entries. On failure, returns a message instead of throwing, because the user has already been

@@ -133,7 +133,8 @@ describe('user management on one node', () => {
     await operate(hub, 'role', 'kim', 'operator');
     await joined(hub, 'leo');
     const invite = async (name: string): Promise<string> => {
-      const { code, stdout, stderr } = await laptop.run('.', 'hub', 'invite', name, '--json');
+      const role = name === 'kim' ? ['--role', 'operator'] : [];
+      const { code, stdout, stderr } = await laptop.run('.', 'hub', 'invite', name, '--json', ...role);
       assert.equal(code, 0, stderr);
       return (JSON.parse(stdout) as { line: string }).line;
     };

@@ -6,11 +6,13 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { shellCommand } from '../../../core/base/shell-quote';
 import { openSession } from '../../../core/client/transport/hub-session';
+import type { PersonInfo } from '../../../core/model/protocol/responses';
 import { hubCommand, published } from '../../support/hub-log';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
-import { joined } from '../../support/people';
-import { preloading, removeTempDirs, tempDir } from '../../support/processes';
+import { joined, newMachine } from '../../support/people';
+import { preloading, removeTempDirs, tempDir, until } from '../../support/processes';
 import { connect, newProject, succeeded } from '../../support/projects';
+import { hasTerminal, startOnTerminal } from '../../support/terminal';
 
 const TOKEN = 'read-the-figures-and-nothing-else-0123456789';
 
@@ -63,6 +65,59 @@ describe('routine operator commands', () => {
     assert.match(fs.readFileSync(path.join(place, first, 'audit.jsonl'), 'utf8'), /"event":"hub_start"/);
     succeeded(await hubCommand(path.join(place, first), 'verify'));
     assert.equal((await hubCommand(hub.dataDir, 'backup', place, '--keep', '0')).code, 64);
+  });
+
+  describe('inviting a name that is in use', () => {
+    let own: HubProcess;
+    const invite = (...args: string[]) => hubCommand(own.dataDir, 'invite', ...args, '--address', own.address);
+    before(async () => {
+      own = await startHub();
+      await joined(own, 'sam', '--role', 'operator');
+      await joined(own, 'kim');
+    });
+    after(() => own.stop());
+
+    it('says so, prints the role, and adds a second machine', async () => {
+      const { stdout, stderr } = succeeded(await invite('kim', '--json'));
+      assert.match(stderr, /kim is already a user.*writer role/);
+      const { line, existing } = JSON.parse(stdout) as { line: string; existing: boolean };
+      assert.equal(existing, true);
+      succeeded(await newMachine().run('.', 'join', line));
+      const { people } = JSON.parse((await hubCommand(own.dataDir, 'people', '--json')).stdout) as {
+        people: PersonInfo[];
+      };
+      assert.equal(people.find(({ name }) => name === 'kim')?.machines.length, 2);
+
+      const newcomer = succeeded(await invite('lee', '--role', 'reader'));
+      assert.match(newcomer.stderr, /gives the reader role/);
+      assert.doesNotMatch(newcomer.stderr, /already/);
+    });
+
+    it("needs an operator's role to be stated, also for a browser and in a file", async () => {
+      const file = path.join(tempDir('ctx-team'), 'team.csv');
+      fs.writeFileSync(file, 'sam\n');
+      for (const args of [['sam'], ['sam', '--browser'], ['--from', file]]) {
+        const { code, stdout, stderr } = await invite(...args);
+        assert.deepEqual([code, stdout], [64, '']);
+        assert.match(stderr, /add --role operator/);
+        assert.match(succeeded(await invite(...args, '--role', 'operator')).stderr, /sam is already a user/);
+      }
+    });
+
+    it('asks first (needs a terminal)', async function () {
+      if (!hasTerminal) this.skip();
+      for (const [answer, code] of [
+        ['n', 64],
+        ['y', 0],
+      ] as const) {
+        const args = ['hub', 'invite', 'sam', '--data-dir', own.dataDir, '--address', own.address];
+        const terminal = startOnTerminal(args, { cwd: tempDir('ctx-operator'), env: newMachine().env });
+        await until('the question', () => terminal.stdout().includes('Is this for the same sam?'));
+        terminal.type(`${answer}\r`);
+        const result = await terminal.finished;
+        assert.deepEqual([result.code, result.stdout.includes('ctx join')], [code, code === 0]);
+      }
+    });
   });
 
   it('invites every user listed in a file, and continues after a rejected one', async () => {

@@ -430,6 +430,13 @@ describe('the web UI', () => {
     const place = { cwd: path.dirname(hub.dataDir), env: userEnv(path.dirname(hub.dataDir)) };
     const joined = await runCommand(['join', line], place);
     assert.equal(joined.code, 0, joined.stderr);
+    const again = await answer(page, 'Invite…', async (dialog) => {
+      await dialog.getByLabel('Name').fill('lena');
+      await dialog.getByText('lena is already a user').waitFor();
+      await dialog.getByLabel('This is for the same lena').check();
+    });
+    assert.match(await again.innerText(), /gives the writer role/);
+    await closeDialog(page);
     const project = { ...place, cwd: fs.mkdtempSync(path.join(place.cwd, 'lenas-')) };
     assert.equal((await runCommand(['init'], project)).code, 0);
     assert.equal((await runCommand(['connection', 'register'], project)).code, 0);

@@ -98,6 +98,17 @@ story('inviting a teammate (skipped without a network address)', function () {
     await until('the layout is on', () => fs.existsSync(path.join(shopOf(ownerBench), '.context/entries/README.md')));
   });
 
+  it('asks before it invites the same name again', async () => {
+    await owner.palette('Invite a Teammate');
+    await owner.answer([['Their name', 'Ada']]);
+    await owner.dialog('Is this for the same ada?').waitFor();
+    await owner.clickDialog('Add a Machine');
+    await until(
+      'another invitation is copied',
+      async () => (await owner.page.evaluate<string>('navigator.clipboard.readText()')) !== message,
+    );
+  });
+
   it('says who can read before Start Sharing on This Machine connects another project to the open hub', async () => {
     const folder = path.join(ownerBench.dir, 'diary');
     fs.mkdirSync(folder);
