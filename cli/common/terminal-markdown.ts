@@ -10,7 +10,7 @@ import type { Token, Tokens } from 'marked';
 import { decodeText, replaceSymbols } from '../../core/model/entry/text-symbols';
 import { MAX_MARKDOWN_DEPTH } from '../../core/model/entry/untrusted-markdown';
 import { escapeInvisible } from '../../core/model/entry/untrusted-text';
-import { readLabelKey } from '../../core/model/fields/labels';
+import { findFields } from '../../core/model/fields/fields';
 import { type AnyToken, type NoteToken } from '../../core/reading/lexer/base/tokens';
 import { type ElementToken, nestElements } from '../../core/reading/lexer/html-tokens';
 import { lexLine, lexPage } from '../../core/reading/lexer/lex-page';
@@ -27,17 +27,13 @@ const MIN_WIDTH = 20;
  */
 const MAX_DEPTH = 2 * MAX_MARKDOWN_DEPTH;
 const COLUMN_GAP = '  ';
-/** Enough for the longest field label: a name of 62 characters, its asterisks and its colon. */
-const MAX_LABEL_LENGTH = 70;
 
 const INLINE_COLORS: Readonly<Partial<Record<string, Color>>> = { strong: 'bold', em: 'italic' };
 
-/** Whether a field's label, such as `**Status**:` or `**Status:**`, starts a line at this offset. */
-function isFieldLabel(source: string, offset: number): boolean {
-  const startsLine = offset === 0 || source[offset - 1] === '\n';
-  if (!startsLine) return false;
-  const key = readLabelKey(source.slice(offset, offset + MAX_LABEL_LENGTH));
-  return /^\p{L}/u.test(key);
+/** Finds the offsets of the fields' labels, such as `**Status**:` or `**Status:**`. */
+function findLabelStarts(source: string): ReadonlySet<number> {
+  const fields = findFields(source, { start: 0, end: source.length }, []);
+  return new Set(fields.filter(({ key }) => /^\p{L}/u.test(key)).map(({ span }) => span.start));
 }
 
 interface TextStyle extends TerminalStyle {
@@ -127,10 +123,11 @@ interface PlacedToken {
   readonly token: Token;
   readonly source: string;
   readonly start: number;
+  readonly isLabel: boolean;
 }
 
 function toTokenParts(
-  { token, source, start }: PlacedToken,
+  { token, source, start, isLabel }: PlacedToken,
   style: TextStyle,
   depth: number,
   color?: Color,
@@ -139,8 +136,7 @@ function toTokenParts(
   if (documentParts !== undefined) return documentParts;
 
   const { type, raw } = token;
-  if (type === 'strong' || type === 'em' || type === 'del')
-    return toEmphasisParts(token, isFieldLabel(source, start), style, depth, color);
+  if (type === 'strong' || type === 'em' || type === 'del') return toEmphasisParts(token, isLabel, style, depth, color);
 
   const previousCharacter = source[start - 1];
   const isLinkOrImage = type === 'link' || type === 'image';
@@ -171,11 +167,12 @@ function toParts(
   if (!style.isDocument && written !== undefined && source !== written) return [toWrittenPart(written, style, color)];
   if (depth > MAX_DEPTH) return [toPart(style.isDocument ? getShownText(tokens) : source, color)];
 
+  const labelStarts = findLabelStarts(source);
   let end = 0;
   return shownTokens.flatMap((token) => {
     const start = end;
     end += token.raw.length;
-    return toTokenParts({ token, source, start }, style, depth, color);
+    return toTokenParts({ token, source, start, isLabel: labelStarts.has(start) }, style, depth, color);
   });
 }
 

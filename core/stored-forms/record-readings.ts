@@ -1,7 +1,8 @@
 /**
  * Reads a decision record (an ADR) as earlier releases did, to recognize the texts that they published or erased.
  *
- * - 0.12.0 took some of a template's choices for a status, and missed a successor in a script other than Latin.
+ * - 0.14.0 misread some statuses that share their line with other fields.
+ * - 0.12.0 also took some of a template's choices for a status, and missed a successor in a script other than Latin.
  * - 0.11.0 also ignored historic folders, and successors in other folders.
  * - 0.9.0 also took some partial replacements for whole ones.
  * - 0.8.0 also kept the comments in front matter, and misread some labels, dates and statuses.
@@ -25,6 +26,15 @@ export interface FormerFacts<StatusFacts = Status, Result = object> {
   readonly statusWithoutLimits?: StatusFacts;
   /** The status in 0.12.0. */
   readonly statusWithMenus?: StatusFacts;
+  /** The status in 0.14.0. */
+  readonly statusOfWholeLine?: StatusFacts;
+}
+
+/** Returns the facts as 0.14.0 read them. */
+function undoSeparation<Facts extends FormerFacts>(facts: Facts): Facts {
+  const { statusOfWholeLine: former } = facts;
+  if (former === undefined) return facts;
+  return { ...facts, ...former, status: former.status };
 }
 
 /** Returns the facts as 0.12.0 read them. */
@@ -108,7 +118,11 @@ export function addFormerReadings<Facts extends FolderFacts, Result extends Corr
     });
   };
 
-  const withMenus = facts.map(undoMenuRemoval);
+  const withWholeLines = facts.map(undoSeparation);
+  const hasSharedLines = facts.some(({ statusOfWholeLine }) => statusOfWholeLine !== undefined);
+  const inVersion14 = hasSharedLines ? listDifferences(withWholeLines.map(steps.archiveIfHistoric), true) : [];
+
+  const withMenus = withWholeLines.map(undoMenuRemoval);
   const withoutLimits = withMenus.map(undoLimits);
   const hasMenus = facts.some(({ statusWithMenus }) => statusWithMenus !== undefined);
   let inVersion12: CorrectedRecord[] = [];
@@ -119,6 +133,7 @@ export function addFormerReadings<Facts extends FolderFacts, Result extends Corr
 
   return records.map((record, index) => {
     const readings = [
+      inVersion14[index] ?? {},
       inVersion12[index] ?? {},
       inVersion11[index] ?? {},
       inVersion9[index] ?? {},

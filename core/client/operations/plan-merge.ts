@@ -18,6 +18,7 @@ import { isMergeTool, JOB_TOOL } from '../../model/entry/stage';
 import { setStatusField } from '../../model/fields/edit';
 import { REMOVED_STATUS } from '../../model/lifecycle/verdicts';
 import { listForms } from '../../stored-forms/shares/legacy-text';
+import { listTextsWithStatus } from '../../stored-forms/whole-line-status';
 import { type CommittedText, wasPrivateIn } from '../history/entry-history';
 import { buildVersion } from '../outbox/build-version';
 import type { EntryVersion } from '../outbox/entry-versions';
@@ -136,9 +137,9 @@ class MergePlanner {
     }
 
     // The newest version may be this very text marked as removed. The entry was then deleted, and is back.
-    const wasRestored = listForms({ ...item, content }).some(
-      (text) => versions.at(-1)?.sha256 === sha256Hex(setStatusField(text, REMOVED_STATUS)),
-    );
+    const wasRestored = listForms({ ...item, content })
+      .flatMap((text) => listTextsWithStatus(text, REMOVED_STATUS))
+      .some((removal) => versions.at(-1)?.sha256 === sha256Hex(removal));
     if (wasRestored && item.draft === undefined) {
       if (await this.isNewer(item, (newest) => this.dater.dateRestoration(item, content, newest))) return true;
     }

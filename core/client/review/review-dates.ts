@@ -5,11 +5,12 @@ import { toRelativePath } from '../../machine/files/relative-path';
 import { type CommittedLine, readCommittedLines } from '../../machine/git/blame';
 import { listFileVersions } from '../../machine/git/file-history';
 import { getEntryTime } from '../../model/entry/entry-time';
-import { readLabelKey } from '../../model/fields/labels';
 import { getField } from '../../model/fields/parse';
 import type { EntryView } from '../../reading/view/entry-view';
 import { listEntriesDirs } from '../project/entry-files';
 import { isMainFile, type ProjectPaths } from '../project/project-directory';
+
+const hasConfirmedField = (line: string): boolean => getField(line.trimStart(), 'confirmed') !== undefined;
 
 /**
  * Returns the time when a line was written. If the date has no time of day, this function uses the end of that day or
@@ -63,7 +64,7 @@ export async function readReviewDates(
     const lines = blameByFile.get(entry.file) ?? [];
     // Find the line of the entry's "confirmed" field. If it has that field, the search ends within its own lines.
     let index = isConfirmed ? entry.line : lines.length;
-    while (index < lines.length && readLabelKey(lines[index]?.text ?? '') !== 'confirmed') index++;
+    while (index < lines.length && !hasConfirmedField(lines[index]?.text ?? '')) index++;
     return { added: lines[entry.line - 1], confirmed: lines[index] };
   };
 

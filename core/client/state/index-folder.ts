@@ -15,7 +15,7 @@ import type { ProjectPaths } from '../project/project-directory';
 declare const CTX_VERSION: string;
 
 /** Increase this number when the layout, the parser, the statuses or the terms change within a release. */
-const FORMAT = 15;
+const FORMAT = 16;
 /** An index that isn't rewritten for this long is deleted, because that of a deleted project would keep its text. */
 const MAX_AGE_MS = 30 * DAY_MS;
 

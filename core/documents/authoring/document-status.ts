@@ -10,6 +10,7 @@ import { getParent } from '../../base/parent-folder';
 import { nestBody } from '../../model/context-files/nest-body';
 import { separateStatus } from '../../model/context-files/separate-status';
 import { type EntryType, normalizeContent } from '../../model/entry/entry';
+import { listCuts } from '../../model/fields/edit';
 import type { Field, Span } from '../../model/fields/fields';
 import { renderField } from '../../model/fields/labels';
 import { parseEntryText } from '../../model/fields/parse';
@@ -30,7 +31,12 @@ export interface StatedStatus {
 /** The words of a status, and the text that goes with them when they move. */
 interface StatusPlace extends Span {
   readonly value: string;
+  /** Where its label starts, if it shares its line with other fields, which stay. */
+  readonly fieldStart?: number;
 }
+
+const isPlaceOf = ({ start, fieldStart = start }: StatusPlace, field: Field | undefined): boolean =>
+  fieldStart === field?.span.start;
 
 /** A placeholder title. The parsers of entries and of ADRs both expect one above the body. */
 const HEAD = '# Title\n\n';
@@ -97,7 +103,8 @@ const CONTINUED_VALUE = /^(?:\s+[^\s*+-]|\p{Ll})[^:]*$/u;
  * @returns undefined if the rest would break without it, as a table does without its header
  */
 function locate(outline: Outline, statement: Statement): StatusPlace | undefined {
-  const { form, line, start, end, value } = statement;
+  const { form, line, start, end, value, part } = statement;
+  if (part !== undefined) return value === '' ? undefined : { ...part.cut, value, fieldStart: part.start };
   if (form === 'section') return locateInSection(outline, statement);
   const nextLine = outline.text.slice(line.end + 1).split('\n', 1)[0] ?? '';
   if (form === 'row') return /^[-:| ]+$/.test(nextLine) ? undefined : { ...line, value };
@@ -124,13 +131,21 @@ function listPlaces(text: string): StatusPlace[] | undefined {
   // `unwrapFrontMatter` has put the status from the front matter into a field at the end.
   const field = findStatusField(text);
   if (field?.span.end === text.length && field.span.start >= (places.at(-1)?.end ?? 0))
-    places.push({ ...field.span, value: field.value });
+    places.push(toPlace(text, field));
   return places;
 }
 
-/** Cuts out whole lines, and leaves one blank line where a paragraph was. */
-function removePlaces(text: string, places: readonly Span[]): string {
-  const edits = places.map(({ start, end }) => {
+/** Returns the text to cut out for the entry's own status field. */
+function toPlace(text: string, field: Field): StatusPlace {
+  const { value, span } = field;
+  const [cut] = listCuts(text, [field]);
+  return cut?.isWithinLine === true ? { ...cut.span, value, fieldStart: span.start } : { ...span, value };
+}
+
+/** Cuts out whole lines, or parts of shared ones, and leaves one blank line where a paragraph was. */
+function removePlaces(text: string, places: readonly StatusPlace[]): string {
+  const edits = places.map(({ start, end, fieldStart }) => {
+    if (fieldStart !== undefined) return { start, end, text: '' };
     const lineBreaks = /^\n*/.exec(text.slice(end))?.[0].length ?? 0;
     const startsParagraph = text.endsWith('\n\n', start);
     return { start, end: end + (startsParagraph ? lineBreaks : Math.min(lineBreaks, 1)), text: '' };
@@ -158,7 +173,7 @@ function toPlainLabel(text: string, { name, span, valueStart }: Field): string {
 function* listBodies(text: string, { status }: StatedStatus): Generator<string> {
   const places = listPlaces(text) ?? [];
   const field = findStatusField(text);
-  const hasNothingToMove = places.every(({ start }) => start === field?.span.start);
+  const hasNothingToMove = places.every((place) => isPlaceOf(place, field));
   if (hasNothingToMove) yield toBody(text);
 
   if (places.length > 0) {
@@ -210,9 +225,7 @@ export function settleStatus(entry: EntryBody, stated: StatedStatus | undefined)
 export function removeStatements(body: string): string {
   const text = HEAD + body;
   const field = findStatusField(text);
-  const places = (listPlaces(text) ?? []).filter(
-    ({ start, value }) => start !== field?.span.start && BARE_STATUS.test(value),
-  );
+  const places = (listPlaces(text) ?? []).filter((place) => !isPlaceOf(place, field) && BARE_STATUS.test(place.value));
   return places.length === 0 ? body : toBody(removePlaces(text, places));
 }
 
@@ -220,9 +233,11 @@ export function removeStatements(body: string): string {
 function readStatusOutsideField(type: EntryType, body: string): StatedStatus | undefined {
   const text = HEAD + body;
   const field = findStatusField(text);
-  const hasOtherStatement = listStatements(outlineEntry(text)).some(({ line }) => line.start !== field?.span.start);
+  const hasOtherStatement = listStatements(outlineEntry(text)).some(
+    ({ line, part }) => (part ?? line).start !== field?.span.start,
+  );
   if (!hasOtherStatement) return undefined;
-  return readStatedStatus(type, field === undefined ? text : removePlaces(text, [field.span]));
+  return readStatedStatus(type, field === undefined ? text : removePlaces(text, [toPlace(text, field)]));
 }
 
 /** Like {@link settleStatus}, for an edit. The field wins, unless it is missing or only another statement changed. */
@@ -238,5 +253,5 @@ export function moveEditedStatus(entry: EntryBody, oldBody: string): string {
 
   const isStatementChanged = stated !== undefined && stated.status !== readStatusOutsideField(type, oldBody)?.status;
   if (!isStatementChanged || readStage(title, body) === stated.stage) return body;
-  return settleStatus({ ...entry, body: toBody(removePlaces(text, [field.span])) }, stated);
+  return settleStatus({ ...entry, body: toBody(removePlaces(text, [toPlace(text, field)])) }, stated);
 }

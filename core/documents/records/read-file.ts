@@ -25,7 +25,7 @@ import { convertRecordToDecision, PROPERTY_SECTION, type RecordParts, splitRecor
 import { classifyFieldName, normalizeFieldName } from './formats/field-names';
 import { readFrontMatter } from './formats/front-matter-fields';
 import { addFieldHeadings } from './formats/inferred-headings';
-import { findLabeledParts, type LabeledPart } from './formats/labels';
+import { findLabeledParts, type LabeledPart, separateStatusLines } from './formats/labels';
 import { convertToMarkdown } from './formats/markup-to-markdown';
 import { makeKeysUnique, type ParsedEntry } from './formats/parsed-entries';
 import { createLinkResolver } from './formats/rewrite-links';
@@ -255,14 +255,33 @@ function readText(location: Location, text: string, exists: Exists): FileFacts {
 }
 
 /**
+ * Corrects a stage that the other fields on the status's line have hidden or changed. Nothing else is taken from the
+ * separated text, because every ADR with such a line would then look edited.
+ */
+function applyOwnStatuses(file: FileFacts, location: Location, text: string, exists: Exists): FileFacts {
+  const separatedText = separateStatusLines(text);
+  const separated = separatedText === text ? [] : readText(location, separatedText, exists).records;
+  if (separated.length !== file.records.length) return file;
+
+  const pickStatus = ({ status, stage, claims }: StatusFacts): StatusFacts => ({ status, stage, claims });
+  const records = file.records.map((facts, index) => {
+    const own = separated[index] ?? facts;
+    return own.stage === facts.stage ? facts : { ...facts, ...pickStatus(own), statusOfWholeLine: pickStatus(facts) };
+  });
+  return { ...file, records };
+}
+
+/**
  * @param exists whether the project has a file or folder
  * @throws HubError if AsciiDoc or reStructuredText exceeds a limit
  */
 export function readRecordFile(location: Location, fileText: string, exists: Exists): FileFacts {
   const text = toLf(fileText.replace(/^\uFEFF/, ''));
   const visibleText = removeFrontMatterComments(text);
-  const file = readText(location, visibleText, exists);
-  if (visibleText === text || file.isLog) return file;
-  const [commented] = readText(location, text, exists).records;
-  return { ...file, records: file.records.map((facts) => addCommentedFacts(facts, commented ?? facts)) };
+  let file = readText(location, visibleText, exists);
+  if (visibleText !== text && !file.isLog) {
+    const [commented] = readText(location, text, exists).records;
+    file = { ...file, records: file.records.map((facts) => addCommentedFacts(facts, commented ?? facts)) };
+  }
+  return applyOwnStatuses(file, location, visibleText, exists);
 }

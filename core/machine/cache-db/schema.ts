@@ -26,7 +26,7 @@ import { rebuildCache } from './upgrade/rebuild-cache';
  * Increase this number when the tables, the search terms or the rules for statuses change. Each cache is then rebuilt,
  * and programs with a lower number refuse it. They couldn't erase an entry's terms, which they compute differently.
  */
-const CACHE_VERSION = 7;
+const CACHE_VERSION = 8;
 
 /** Clears the cache, so that the next sync downloads all entries. */
 export const CLEAR_STATEMENTS = `

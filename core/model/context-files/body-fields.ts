@@ -7,8 +7,9 @@
 import { HubError } from '../../base/errors';
 import type { EntryType } from '../entry/entry';
 import { getTypeInfo } from '../entry/entry-types';
+import { type FieldChange, listCuts } from '../fields/edit';
 import { listTemplateFields } from '../fields/field-table';
-import type { Field } from '../fields/fields';
+import { type Field, sharesLine } from '../fields/fields';
 import { renderField } from '../fields/labels';
 import { findLiteralText } from '../fields/literal-text';
 import { readEntryText } from '../fields/parse';
@@ -41,15 +42,21 @@ export function replaceFields(
   fields: readonly Field[],
   replace: (field: Field) => string | undefined,
 ): string {
-  let text = '';
-  let offset = 0;
+  const changes: FieldChange[] = [];
+  const removedFields: Field[] = [];
   for (const field of fields) {
     const newText = replace(field);
-    if (newText === undefined) continue;
-    text += body.slice(offset, field.span.start) + newText;
-    offset = field.span.end;
-    // A removed field takes the whitespace below it along.
-    if (newText === '') offset += body.slice(offset).search(/\S|$/);
+    if (newText === '') removedFields.push(field);
+    else if (newText !== undefined) changes.push({ span: field.span, text: newText, isWithinLine: sharesLine(field) });
+  }
+
+  let text = '';
+  let offset = 0;
+  for (const change of [...changes, ...listCuts(body, removedFields)].sort((a, b) => a.span.start - b.span.start)) {
+    text += body.slice(offset, change.span.start) + change.text;
+    offset = change.span.end;
+    // A removed paragraph takes the whitespace below it along.
+    if (change.text === '' && !change.isWithinLine) offset += body.slice(offset).search(/\S|$/);
   }
   return text + body.slice(offset);
 }
@@ -78,7 +85,11 @@ export function overrideBodyFields<D extends Pick<EntryInput, 'type' | 'fields' 
   if (input.isWholeText !== true || input.body === undefined) return input;
   const values = new Map(Object.entries(input.fields));
   const overriddenKeys = new Set<string>();
-  const fields = endAtHeadings(input.body, readBodyFields(input.type, input.body), Infinity);
+  // Whatever follows the status on its line stays.
+  const [status] = readEntryText(input.body, findLiteralText(input.body)).findAll('status');
+  const fields = endAtHeadings(input.body, readBodyFields(input.type, input.body), Infinity).map((field) =>
+    field.span.start === status?.span.start && sharesLine(status) ? { ...status, key: field.key } : field,
+  );
 
   const body = replaceFields(input.body, fields, ({ key, name, value: oldValue }) => {
     const value = values.get(key)?.trim();

@@ -5,8 +5,9 @@
  */
 
 import type { EntryType } from '../entry/entry';
-import { planFieldChange } from '../fields/edit';
+import { type FieldChange, planFieldChange, planRemovals } from '../fields/edit';
 import type { MetadataFieldName } from '../fields/field-table';
+import type { Span } from '../fields/fields';
 import { removeLabel, renderLabel } from '../fields/labels';
 import { findLiteralText } from '../fields/literal-text';
 import { readEntryText } from '../fields/parse';
@@ -39,6 +40,13 @@ export function getBodyIndent(type: EntryType, text: string, { span }: ContextEn
   return (text.slice(lineStart, span.start) + marker).replaceAll(/\S/g, ' ');
 }
 
+/** Converts an offset within a line whose indentation was moved to its end. */
+function toFileOffset(fileText: string, dedentedText: string, offset: number): number {
+  const lineStart = dedentedText.lastIndexOf('\n', offset - 1) + 1;
+  const measureIndent = (text: string): number => text.slice(lineStart).search(/[^ \t]|$/);
+  return offset + measureIndent(fileText) - measureIndent(dedentedText);
+}
+
 /** Returns splices that set metadata fields. An empty value removes the field. All other text is preserved. */
 export function setMetadataFields(text: string, entry: ContextEntry, metadata: MetadataFields): Splice[] {
   const { type, span } = entry;
@@ -52,18 +60,28 @@ export function setMetadataFields(text: string, entry: ContextEntry, metadata: M
   const { spans, comments } = findLiteralText(fileText);
   const entryText = readEntryText(dedentedText, { spans: [title, ...spans], comments });
 
-  const splices: Splice[] = [];
-  for (const [key, value] of Object.entries(metadata) as [MetadataFieldName, string][]) {
-    const change = planFieldChange(entryText, key, value, indent);
-    const oldValue = removeLabel(fileText.slice(change.span.start, change.span.end)).replace(/^[ \t]+/, '');
-    // A status of several lines is a history, which stays below the new one.
-    const keepsHistory = key === 'status' && value !== '' && /[\r\n]/.test(oldValue.trim());
-    const history = keepsHistory ? `\n\n${indent}${oldValue}` : '';
+  const values = Object.entries(metadata) as [MetadataFieldName, string][];
+  const removedKeys = values.filter(([, value]) => value === '').map(([key]) => key);
+  const toSpan = ({ span: { start, end }, isWithinLine }: FieldChange): Span =>
+    isWithinLine
+      ? { start: toFileOffset(fileText, dedentedText, start), end: toFileOffset(fileText, dedentedText, end) }
+      : { start, end };
+  const changes = planRemovals(entryText, removedKeys).map((cut) => ({ span: toSpan(cut), text: '' }));
 
-    const start = span.start + change.span.start;
-    const end = span.start + change.span.end;
-    const newText = toLf(change.text + history).replaceAll('\n', detectLineEnding(text));
-    if (start !== end || newText !== '') splices.push({ span: { start, end }, text: newText });
+  for (const [key, value] of values) {
+    if (value === '') continue;
+    const change = planFieldChange(entryText, key, value, indent);
+    const { start, end } = toSpan(change);
+    const oldValue = removeLabel(fileText.slice(start, end)).replace(/^[ \t]+/, '');
+    // A status of several lines is a history, which stays below the new one. Before another field, it is only wrapped.
+    const keepsHistory =
+      key === 'status' && /[\r\n]/.test(oldValue.trim()) && entryText.findAll(key)[0]?.gapAfter === undefined;
+    const history = keepsHistory ? `\n\n${indent}${oldValue}` : '';
+    changes.push({ span: { start, end }, text: change.text + history });
   }
-  return splices;
+
+  return changes.map((change) => ({
+    span: { start: span.start + change.span.start, end: span.start + change.span.end },
+    text: toLf(change.text).replaceAll('\n', detectLineEnding(text)),
+  }));
 }

@@ -4,7 +4,7 @@
  */
 
 import type { MarkdownBlock } from '../../base/blocks';
-import type { Field } from '../fields/fields';
+import { type Field, sharesLine } from '../fields/fields';
 import { renderField, renderLabel } from '../fields/labels';
 import { parseEntryText } from '../fields/parse';
 import { classifyField, classifyStatusText, HISTORY_TITLE } from '../fields/status';
@@ -103,7 +103,8 @@ export function separateStatus(body: string, oldBody = ''): string {
   const movedStatusStart = TITLE.length + movedBody.length - status.length;
   // The status can't move if nothing is above it, because a first line such as "Rejected" would then be read as a
   // notice. And the parser must find it in its new place, and not another status in the text that is now above it.
-  const canMove = hasVisibleText(above) && findStatus(TITLE + movedBody)?.span.start === movedStatusStart;
+  const canMove =
+    !sharesLine(field) && hasVisibleText(above) && findStatus(TITLE + movedBody)?.span.start === movedStatusStart;
   const newBody = canMove ? movedBody : `${above}${status}\n\n${renderLabel('details')}\n\n${below}`;
   return newBody.replaceAll('\n', detectLineEnding(body));
 }

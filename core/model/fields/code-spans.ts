@@ -1,6 +1,6 @@
 /** Finds code spans in a paragraph. Runs in linear time, even with unmatched backticks. */
 
-import type { Span } from './fields';
+import type { Span } from './span';
 
 export function findCodeSpans(text: string): readonly Span[] {
   const backtickRuns = [...text.matchAll(/`+/g)];

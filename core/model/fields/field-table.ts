@@ -248,3 +248,8 @@ const BOOKKEEPING_NAMES: ReadonlySet<string> = new Set(
  * @param key its name in lowercase
  */
 export const isBookkeepingField = (key: string): boolean => BOOKKEEPING_NAMES.has(key);
+
+const EXPLANATION_NAMES: ReadonlySet<string> = new Set(toNames(ROWS.filter(({ role }) => role === 'explanation')));
+
+/** Whether a field holds prose, as `context` does. */
+export const isExplanationField = (key: string): boolean => EXPLANATION_NAMES.has(key);

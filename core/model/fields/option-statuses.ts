@@ -62,10 +62,11 @@ export function findOptionStatuses(text: string, fields: readonly Field[]) {
     const { line, start, status } = option;
     if (status === undefined) continue;
     // An entry's fields are usually below its text, so a lone status in the last section may be the entry's. It isn't
-    // if it opens the section, or rejects the only option.
+    // if it opens the section, follows another field on its line, or rejects the only option.
     const isOptionStatus =
       option !== sections.at(-1) ||
       optionStatuses.size > 0 ||
+      status.gapBefore !== undefined ||
       text.slice(start + line.length, status.span.start).trim() === '' ||
       (option === singleOptions[0] && isRejection(status.value.split('\n', 1).join('')));
     if (isOptionStatus) optionStatuses.add(status);

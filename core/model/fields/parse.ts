@@ -5,13 +5,14 @@
 
 import { lazy } from '../../base/lazy';
 import type { MetadataFieldName } from './field-table';
-import { type Field, findFields } from './fields';
+import { type Field, type FieldOptions, findFields, sharesLine } from './fields';
 import { STATUS_NAME } from './labels';
 import { blankSpans, findLiteralText, type LiteralText } from './literal-text';
 import { SOURCE_MARKER, mayHaveField } from './markers';
 import { findOptionStatuses } from './option-statuses';
 import { parseRecordContent } from './record-content';
-import { type DeclaredStage, classifyField, classifyEntry } from './status';
+import { findUnlabeledFacts } from './shared-line';
+import { type DeclaredStage, classifyField, classifyEntry, classifyStatusText } from './status';
 
 export interface EntryText {
   readonly raw: string;
@@ -19,7 +20,10 @@ export interface EntryText {
   readonly fields: readonly Field[];
   /** Where the options that the entry compares start, if they have statuses of their own. */
   readonly optionsStart: number | undefined;
-  /** Finds a key's fields, of which the first applies. Each ends with its first paragraph, because prose may follow. */
+  /**
+   * Finds a key's fields, of which the first applies. Each ends with its first paragraph, because prose may follow, or
+   * where the rest of its line starts.
+   */
   readonly findAll: (key: string) => readonly Field[];
   readonly getStage: () => DeclaredStage;
 }
@@ -35,28 +39,67 @@ function toFirstParagraph(text: string, field: Field, commentStarts: ReadonlySet
   return { ...field, value: paragraph.trim(), span: { ...field.span, end: field.valueStart + paragraph.length } };
 }
 
-/**
- * Finds an entry's fields, and picks the one that is its status. Of several candidates, such as `State` and `Status`,
- * that is the first whose value is a known status, or else the one named `Status`.
- */
-export function readEntryText(raw: string, { spans: skippedBlocks, comments }: LiteralText): EntryText {
-  const visibleText = blankSpans(raw, comments);
-  const commentStarts = new Set(comments.map(({ start }) => start));
-  const span = { start: 0, end: raw.length };
-  const fields = findFields(raw, span, skippedBlocks);
+const isStatusText = (text: string): boolean => classifyStatusText(text) !== undefined;
 
-  const { optionStatuses, optionsStart } = findOptionStatuses(visibleText, fields);
-  const candidates = fields.filter((field) => STATUS_NAME.test(field.name) && !optionStatuses.has(field));
+/** Ends a paragraph's field before whatever else its line has. */
+function toOwnValue(text: string, field: Field): Field {
+  const endAt = (end: number): Field => ({
+    ...field,
+    value: text.slice(field.valueStart, end).trim(),
+    span: { start: field.span.start, end },
+  });
+  const gapAfter = field.gapInValue ?? field.gapAfter;
+  const value = text.slice(field.valueStart, gapAfter?.start ?? field.span.end).trimEnd();
+
+  const gap = STATUS_NAME.test(field.name) ? findUnlabeledFacts(value, isStatusText) : undefined;
+  if (gap !== undefined) {
+    const start = field.valueStart + gap.start;
+    return { ...endAt(start), gapAfter: { start, end: field.valueStart + gap.end } };
+  }
+  if (gapAfter !== undefined) return { ...endAt(gapAfter.start), gapAfter };
+  // Spaces or a backslash at the end of the line are a line break.
+  return sharesLine(field) ? endAt(field.valueStart + value.replace(/\\$/, '').length) : field;
+}
+
+/** Of candidates such as `State` and `Status`, picks the first whose value is a known status, or else `Status`. */
+function chooseStatus(text: string, candidates: readonly Field[]): Field | undefined {
   const labeledStatus = candidates.find(({ key }) => key === 'status');
   // Classifying is slow, and most entries leave no choice.
   const isAmbiguous = candidates.some((field) => field !== labeledStatus);
-  const statusField =
-    (isAmbiguous ? candidates.find((field) => classifyField(visibleText, field)) : undefined) ?? labeledStatus;
+  return (isAmbiguous ? candidates.find((field) => classifyField(text, field)) : undefined) ?? labeledStatus;
+}
 
-  const getNestedFields = lazy(() => findFields(raw, span, skippedBlocks, true));
+const startsLine = ({ gapBefore }: Field): boolean => gapBefore === undefined;
+const followsField = (field: Field): boolean => !startsLine(field);
+
+/**
+ * Finds an entry's fields, and picks the one that is its status. A field that starts a line wins over one that follows
+ * another field. Stored entries have both where ctx has added a verdict below an outdated status.
+ */
+export function readEntryText(
+  raw: string,
+  { spans: skippedBlocks, comments }: LiteralText,
+  { isOnePerLine = false }: Pick<FieldOptions, 'isOnePerLine'> = {},
+): EntryText {
+  const visibleText = blankSpans(raw, comments);
+  const commentStarts = new Set(comments.map(({ start }) => start));
+  const span = { start: 0, end: raw.length };
+  const fields = findFields(raw, span, skippedBlocks, { isOnePerLine });
+
+  const { optionStatuses, optionsStart } = findOptionStatuses(visibleText, fields);
+  const candidates = fields.filter((field) => STATUS_NAME.test(field.name) && !optionStatuses.has(field));
+  const statusField =
+    chooseStatus(visibleText, candidates.filter(startsLine)) ??
+    chooseStatus(visibleText, candidates.filter(followsField));
+
+  const getNestedFields = lazy(() => findFields(raw, span, skippedBlocks, { mayBeIndented: true, isOnePerLine }));
   const findAll = (key: string): Field[] => {
-    const found = key === 'status' ? [statusField] : getNestedFields().filter((field) => field.key === key);
-    return found.filter((field) => field !== undefined).map((field) => toFirstParagraph(raw, field, commentStarts));
+    const named = key === 'status' ? [statusField] : getNestedFields().filter((field) => field.key === key);
+    const found = named.filter((field) => field !== undefined);
+    return [...found.filter(startsLine), ...found.filter(followsField)].map((field) => {
+      const paragraph = toFirstParagraph(raw, field, commentStarts);
+      return isOnePerLine ? paragraph : toOwnValue(raw, paragraph);
+    });
   };
 
   const keyedFields = fields.map((field) => (field === statusField ? { ...field, key: 'status' } : field));
@@ -65,21 +108,30 @@ export function readEntryText(raw: string, { spans: skippedBlocks, comments }: L
     fields: keyedFields,
     optionsStart,
     findAll,
-    getStage: lazy(() => classifyEntry(visibleText, fields, statusField)),
+    getStage: lazy(() => {
+      // What follows on its line can hide a status word, as in `Proposed · Date: 2026`.
+      const [ownValue] = findAll('status');
+      const isHidden = statusField && ownValue?.gapAfter && classifyField(visibleText, statusField) === undefined;
+      return classifyEntry(visibleText, fields, isHidden ? ownValue : statusField);
+    }),
   };
+}
+
+/** Parses shared text. Each of a record's facts is one field, whatever it has quoted from the document. */
+export function readSharedText(content: string, { isOnePerLine = false }: FieldOptions = {}): EntryText {
+  const record = parseRecordContent(content);
+  // The title is a heading in its file, so it can't open an HTML block.
+  const literalText = record
+    ? { spans: [record.documentSpan], comments: [] }
+    : findLiteralText(content.replace(/^</, '_'));
+  return readEntryText(content, literalText, { isOnePerLine: isOnePerLine || record !== undefined });
 }
 
 /** The last result, cached because describing an entry asks about the same text many times in a row. */
 let lastParsed: EntryText | undefined;
 
 export function parseEntryText(content: string): EntryText {
-  if (lastParsed?.raw === content) return lastParsed;
-  const record = parseRecordContent(content);
-  // The title is a heading in its file, so it can't open an HTML block.
-  const literalText = record
-    ? { spans: [record.documentSpan], comments: [] }
-    : findLiteralText(content.replace(/^</, '_'));
-  lastParsed = readEntryText(content, literalText);
+  if (lastParsed?.raw !== content) lastParsed = readSharedText(content);
   return lastParsed;
 }
 
@@ -96,8 +148,9 @@ export function listWrittenLines(content: string, marker: string): string[] {
   if (!content.includes(marker)) return [];
 
   const lines: string[] = [];
-  for (const { span, value } of parseEntryText(content).fields) {
-    if (!content.startsWith(marker, span.start)) continue;
+  for (const { key, span, value, gapBefore } of parseEntryText(content).fields) {
+    // ctx writes only a status into a line of other fields.
+    if (!content.startsWith(marker, span.start) || (gapBefore !== undefined && key !== 'status')) continue;
     const firstLine = /^.*\S/.exec(value)?.[0];
     if (firstLine !== undefined) lines.push(firstLine);
   }

@@ -184,10 +184,7 @@ export function insertReferenceTitles(
       return `${toSingleLine(title)} ${name === undefined ? reference : `(${name})`}`;
     });
 
-  const values = new RegExp(
-    String.raw`(?<=^[ \t]*${buildLabelPattern('Replaces')} |${getStatusPrefix(content)}).+`,
-    'gm',
-  );
+  const values = new RegExp(String.raw`(?<=${buildLabelPattern('Replaces')} |${getStatusPrefix(content)}).+`, 'gm');
   return removeReferenceTitles(content).replaceAll(values, addTitles);
 }
 

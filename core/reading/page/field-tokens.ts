@@ -4,7 +4,7 @@
  */
 
 import type { Token, Tokens } from 'marked';
-import { type Field, findFields } from '../../model/fields/fields';
+import { type Field, findFields, type Span } from '../../model/fields/fields';
 
 /** Removes a prefix from some inline text, and a line break after it. */
 function removeStart(tokens: readonly Token[], prefix: RegExp): Token[] {
@@ -15,18 +15,29 @@ function removeStart(tokens: readonly Token[], prefix: RegExp): Token[] {
   return start === -1 ? [] : trimmed.slice(start);
 }
 
+/** Leaves out the part of a token that is in the gap before the next field on its line. */
+function removeSeparator(token: Token, start: number, gap: Span | undefined): Token[] {
+  if (gap === undefined || start + token.raw.length <= gap.start) return [token];
+  if (start >= gap.start) return [];
+  if (token.type !== 'text') return [token];
+  const raw = token.raw.slice(0, gap.start - start);
+  return [{ type: 'text', raw, text: raw }];
+}
+
 /** @returns nothing unless the paragraph starts with a label */
 export function splitFields({ raw, tokens }: Tokens.Paragraph): (Field & { readonly tokens: Token[] })[] {
   const starts = new Map(findFields(raw, { start: 0, end: raw.length }, []).map((field) => [field.span.start, field]));
   const fields: ReturnType<typeof splitFields> = [];
   let offset = 0;
   for (const token of tokens) {
-    const field = token.type === 'strong' ? starts.get(offset) : undefined;
+    const start = offset;
+    const field = token.type === 'strong' ? starts.get(start) : undefined;
     offset += token.raw.length;
+    const previous = fields.at(-1);
     // Bold text that runs past the label would be lost with it.
     if (field !== undefined && offset <= field.valueStart) fields.push({ ...field, tokens: [] });
-    else if (fields.length === 0) return [];
-    else fields.at(-1)?.tokens.push(token);
+    else if (previous === undefined) return [];
+    else previous.tokens.push(...removeSeparator(token, start, previous.gapAfter));
   }
   return fields.length < starts.size
     ? []

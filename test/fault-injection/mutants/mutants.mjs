@@ -121,7 +121,7 @@ export const mutants = [
   {
     name: 'drops the asterisks of a command in a terminal',
     tests: ['test/unit/cli/terminal-markdown.test.ts'],
-    edits: [['toTokenParts', 'isFieldLabel(source, start)', 'true']],
+    edits: [['toTokenParts', '(token, isLabel,', '(token, true,']],
   },
   {
     name: 'sends an unshared edit along with a confirmation',

@@ -12,6 +12,8 @@ const render = (text: string, useColor = false): string =>
 
 describe('Markdown in a terminal', () => {
   for (const [text, expected] of [
+    ['**Cost:** 1 · **Time**: 2', 'Cost: 1 · Time: 2'],
+    ['**Note**: Use **A**: b', 'Note: Use **A**: b'],
     ['**Status**: *Very* `new`, ~~old~~', 'Status: *Very* `new`, ~~old~~'],
     [
       '**Options**: - One two three four five six seven\n- [x] Done',

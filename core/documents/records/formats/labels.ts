@@ -4,6 +4,7 @@
  */
 
 import { splitTableRow } from '../../../base/table-row';
+import { findLaterLabels } from '../../../model/fields/shared-line';
 import { classifyStatusText } from '../../../model/fields/status';
 import { classifyFieldName, isTranslatedFieldName, normalizeFieldName } from './field-names';
 import { splitTextLines } from './section-tree';
@@ -49,6 +50,33 @@ function parseLabel(line: string): Label | undefined {
   const translatedName = cellName ?? lineName ?? '';
   if (!isTranslatedFieldName(translatedName)) return undefined;
   return { name: translatedName.trim(), text: (cellText ?? lineText ?? '').trim(), isBold: false };
+}
+
+/** Puts each field of a line on its own, if one of them is the status. */
+function separateFields(line: string): string {
+  const [quote = ''] = /^(?: {0,3}> ?)?/.exec(line) ?? [];
+  const label =
+    /[:\uFF1A].*[:\uFF1A]/.test(line) && !line.startsWith('|') ? parseLabel(line.slice(quote.length)) : undefined;
+  if (label === undefined) return line;
+  const first = { name: label.name, valueStart: line.trimEnd().length - label.text.length };
+  const laterLabels = findLaterLabels(line, first, line.length);
+  if (![first, ...laterLabels].some(({ name }) => classifyFieldName(name) === 'status')) return line;
+
+  const [marker = ''] = /^[\s>]*(?:[-*+]\s+)?/.exec(line) ?? [];
+  let text = '';
+  let offset = 0;
+  for (const { gap } of laterLabels) {
+    text += `${line.slice(offset, gap.start)}\n${marker}`;
+    offset = gap.end;
+  }
+  return text + line.slice(offset);
+}
+
+/** Returns a copy of a document in which no status shares its line, as it does in `Status: Draft · Date: 2026`. */
+export function separateStatusLines(document: string): string {
+  const lines = splitTextLines(document);
+  const separated = lines.map(({ text, isCode }) => (isCode ? text : separateFields(text)));
+  return lines.every(({ text }, index) => text === separated[index]) ? document : separated.join('\n');
 }
 
 /** Returns the index of a table's header row among a paragraph's lines, or a negative number. */

@@ -17,6 +17,7 @@ import {
   decodeValue,
   encodeValue,
   type Field,
+  getFieldMarkup,
   holdsFields,
   type Outline,
   outlineRecord,
@@ -130,12 +131,10 @@ function placeStatusLine(
 ): readonly [offset: number, before: string, after: string] {
   // A line such as `- **Date:** 2024-03-04` shows how the record writes its labels.
   const model = fields.find(
-    ({ form, name, line, end }) =>
-      form === 'line' && classifyFieldName(name) === 'date' && text.slice(end, line.end).trim() === '',
+    (field) =>
+      field.form === 'line' && classifyFieldName(field.name) === 'date' && getFieldMarkup(field).after.trim() === '',
   );
-  const label = model
-    ? `${text.slice(model.line.start, model.start).replace(model.name, statusName).trim()} `
-    : `${statusName}: `;
+  const label = model ? `${getFieldMarkup(model).before.replace(model.name, statusName).trim()} ` : `${statusName}: `;
   if (model !== undefined && /^[-*+]\s/.test(model.line.text)) return [model.line.start, label, '\n'];
   const start = text.startsWith('\uFEFF') ? 1 : 0;
   if (title === undefined) return [start, label, '\n\n'];
@@ -196,7 +195,7 @@ const SEVERAL_REFERENCES = /[)\d](?:[,;]| and| &) /;
 
 /** Removes the status line which says that this record supersedes one other, so that the other can apply again. */
 export function removeSupersedes(text: string, { markdown, plain }: Mention): string {
-  const { frontMatter = [], header, sections } = outlineRecord(text);
+  const { frontMatter = [], header, sections, fields } = outlineRecord(text);
   const statusSections = sections.filter(
     (section) => holdsFields(section) || readStatusLabel(section.name) !== undefined,
   );
@@ -208,20 +207,25 @@ export function removeSupersedes(text: string, { markdown, plain }: Mention): st
     return textsAfter.some((rest) => !/^\d/.test(rest));
   };
 
-  const claim = lines.find(
-    (line) =>
-      SUPERSEDES_LINE.test(line.text) &&
-      !SEVERAL_REFERENCES.test(line.text) &&
-      names.some((name) => mentions(line.text, name)),
-  );
+  const isClaim = (line: string): boolean =>
+    SUPERSEDES_LINE.test(line) && !SEVERAL_REFERENCES.test(line) && names.some((name) => mentions(line, name));
+
+  const sharedLines = new Set<number>();
+  for (const { part, line } of fields) {
+    if (part === undefined) continue;
+    if (isClaim(text.slice(part.start, part.end))) return replaceSpans(text, [{ ...part.cut, text: '' }]);
+    sharedLines.add(line.start);
+  }
+
+  const claim = lines.find((line) => !sharedLines.has(line.start) && isClaim(line.text));
   if (claim === undefined) return text;
   return text.slice(0, claim.start).replace(/(?:\r?\n){1,2}$/, '') + text.slice(claim.end);
 }
 
 /** Returns what stays the same when only a record's status changes. */
 export function omitStatus(text: string): string {
-  const edits = locateStatuses(outlineRecord(text)).map(({ form, line, ...value }) => ({
-    ...(form === 'column' ? value : line),
+  const edits = locateStatuses(outlineRecord(text)).map(({ form, line, part, ...value }) => ({
+    ...(form === 'column' ? value : (part?.cut ?? line)),
     text: '',
   }));
   return replaceSpans(text, edits).replaceAll(/\s+/g, ' ');

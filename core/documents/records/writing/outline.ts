@@ -5,6 +5,7 @@
 
 import { findLineSpans, type HeadingBlock, normalizeMarkerSpaces, scanBlocks } from '../../../base/blocks';
 import { isTableRule } from '../../../base/table-row';
+import { findLaterLabels } from '../../../model/fields/shared-line';
 import { classifyFieldName, isSummaryHeading } from '../formats/field-names';
 
 export interface Span {
@@ -24,6 +25,15 @@ export interface Field extends Span {
   /** A `row` has its name in the cell before it, and a `column` in the cell above. */
   readonly form: 'front matter' | 'line' | 'row' | 'column' | 'section';
   readonly line: Line;
+  /** Set if its line has several fields. */
+  readonly part?: LinePart | undefined;
+}
+
+/** A field's label and value, within a line of several fields. */
+interface LinePart extends Span {
+  readonly isFirst: boolean;
+  /** What to cut to remove the field, which includes one separator. */
+  readonly cut: Span;
 }
 
 export interface Section {
@@ -112,15 +122,49 @@ function readRow(lines: readonly Line[], line: Line, index: number): Field[] {
   return valueCells.map((cell) => ({ ...cell, name: toName(nameCell) }));
 }
 
-/** Reads a line such as `Status: Accepted`. */
-function readLabeledLine(line: Line): Field | undefined {
+/** Reads a line such as `Status: Accepted` or `**Status:** Accepted | **Date:** 2026-04-03`. */
+function readLabeledLine(line: Line): Field[] {
   const [label, emphasis = '', name = ''] = LABEL.exec(line.text) ?? /^(\*\*)(Status|Date)\*\* /.exec(line.text) ?? [];
-  if (label === undefined) return undefined;
+  if (label === undefined) return [];
 
-  // In `**Status: Accepted**`, the value ends where the emphasis does.
   const isEmphasisOpen = emphasis !== '' && !label.slice(label.indexOf(name)).includes(emphasis);
-  const end = isEmphasisOpen ? line.text.indexOf(emphasis, label.length) : -1;
-  return toField(name.trim(), 'line', line, label.length, end === -1 ? undefined : end);
+  const labelStart = label.indexOf(name) - emphasis.length;
+  const first = {
+    name: name.trim(),
+    gap: { start: labelStart, end: labelStart },
+    valueStart: label.length,
+    openEmphasis: isEmphasisOpen ? emphasis : '',
+  };
+  const labels = [first, ...findLaterLabels(line.text, first, line.text.length)];
+  const toSpan = (start: number, end: number): Span => ({ start: line.start + start, end: line.start + end });
+
+  let openEmphasis = '';
+  return labels.map((current, index) => {
+    const gapAfter = labels[index + 1]?.gap;
+    const end = gapAfter?.start ?? line.text.replace(/\\$/, '').trimEnd().length;
+    const valueStart = Math.min(current.valueStart, end);
+
+    // In `**Status: Accepted**`, the value ends where the emphasis does.
+    openEmphasis ||= current.openEmphasis;
+    const emphasisEnd = openEmphasis === '' ? -1 : line.text.slice(0, end).indexOf(openEmphasis, valueStart);
+    if (emphasisEnd !== -1) openEmphasis = '';
+    if (labels.length === 1)
+      return toField(current.name, 'line', line, current.valueStart, emphasisEnd === -1 ? undefined : emphasisEnd);
+
+    const cut = index === 0 ? toSpan(labelStart, gapAfter?.end ?? end) : toSpan(current.gap.start, end);
+    const field = toField(current.name, 'line', line, valueStart, emphasisEnd === -1 ? end : emphasisEnd);
+    return { ...field, part: { ...toSpan(current.gap.end, end), isFirst: index === 0, cut } };
+  });
+}
+
+/** Returns what precedes a line's first label, such as a list marker. */
+export const getLineMarker = ({ text }: Line): string => /^[\s>]{0,4}(?:[-*+]\s{1,4})?/.exec(text)?.[0] ?? '';
+
+/** Returns the text before and after a field's value, as it would be if the field were alone on its line. */
+export function getFieldMarkup({ line, start, end, part }: Field): { readonly before: string; readonly after: string } {
+  const read = (from: number, to: number): string => line.text.slice(from - line.start, to - line.start);
+  if (part === undefined) return { before: read(line.start, start), after: read(end, line.end) };
+  return { before: getLineMarker(line) + read(part.start, start), after: read(end, part.end) };
 }
 
 function readFields(lines: readonly Line[]): Field[] {
@@ -131,8 +175,7 @@ function readFields(lines: readonly Line[]): Field[] {
       fields.push(...readRow(lines, line, index));
       continue;
     }
-    const field = readLabeledLine(line);
-    if (field !== undefined) fields.push(field);
+    fields.push(...readLabeledLine(line));
   }
   return fields;
 }

@@ -56,7 +56,10 @@ function readSectionStatements({ name, lines }: Section, fieldLines: ReadonlySet
 
 /** Lists every place in which a record states its status: front matter, a field, a table or a section. */
 export function locateStatuses({ text, fields, sections }: Outline): readonly Field[] {
-  const statusFields = fields.filter(({ name }) => isStatusName(name));
+  const labeled = fields.filter(({ name }) => isStatusName(name));
+  // As in an entry, a status that starts a line wins over one that follows another field.
+  const startsLine = labeled.some(({ form, part }) => form === 'line' && part?.isFirst !== false);
+  const statusFields = labeled.filter(({ part }) => !startsLine || part?.isFirst !== false);
   const fieldLines = new Set(statusFields.map(({ line }) => line.start));
 
   // A subsection's status is that of an option.

@@ -5,7 +5,7 @@
  */
 
 import { classifyFieldName, normalizeFieldName } from '../formats/field-names';
-import type { Outline } from './outline';
+import { getFieldMarkup, type Outline } from './outline';
 import { findMostCommon } from './status-style';
 
 export interface Neighbor extends Outline {
@@ -56,7 +56,7 @@ export const isUsual = (neighbors: readonly Outline[], test: (neighbor: Outline)
 const listTraits = ({ title, fields, sections }: Outline): ReadonlySet<string> =>
   new Set([
     `title ${title?.heading.level ?? 0}`,
-    ...fields.map(({ form, line, start }) => `${form} ${line.text.slice(0, start - line.start).replaceAll(' ', '')}`),
+    ...fields.map((field) => `${field.form} ${getFieldMarkup(field).before.replaceAll(' ', '')}`),
     ...sections
       .filter(({ heading }) => heading.level <= Math.max(2, sections[0]?.heading.level ?? 0))
       .map(({ name, heading }) => `${heading.level} ${name}`),

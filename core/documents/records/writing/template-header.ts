@@ -16,6 +16,8 @@ import {
   encodeValue,
   escapeInline,
   type Field,
+  getFieldMarkup,
+  getLineMarker,
   type Line,
   type Outline,
   replaceSpans,
@@ -218,7 +220,7 @@ export function formatExtraFields(
   neighbors: readonly Outline[] = [],
 ): string[] {
   const { text } = model;
-  const { form, name: statusName, line, start, end } = status;
+  const { form, name: statusName, line } = status;
   const isParagraph =
     !/^\s*[-*+>] /.test(line.text) && text.startsWith('\n\n', line.start - 2) && text.startsWith('\n\n', line.end);
 
@@ -235,8 +237,9 @@ export function formatExtraFields(
 
     // Copy the status line's markup, so that `- **Status:** Accepted` gives `- **Supersedes:** …`.
     const casedName = /^\p{Ll}/u.test(statusName) ? teamName.toLowerCase() : teamName;
-    const label = line.text.slice(0, start - line.start).replace(statusName, casedName);
-    const afterValue = line.text.slice(end - line.start).trim();
+    const { before, after } = getFieldMarkup(status);
+    const label = before.replace(statusName, casedName);
+    const afterValue = after.trim();
     return `${isParagraph ? '\n' : ''}${label.endsWith('：') ? label : `${label.trimEnd()} `}${value}${afterValue}`;
   });
 }
@@ -309,8 +312,8 @@ function formatFieldText({ form, line }: Field, text: string): string {
   return lines.map((part, index) => (index === 0 ? part : (indent + part).trimEnd())).join('\n');
 }
 
-/** Rewrites one of the model's lines with the new record's values. The status line is followed by the extra fields. */
-function renderFieldLine(line: Line, fields: readonly Field[], header: RecordHeader, style: RecordStyle): string[] {
+/** Rewrites a field, or a table's row of fields, with the new record's values. Returns nothing to leave it out. */
+function renderValues(line: Line, fields: readonly Field[], header: RecordHeader, style: RecordStyle): string[] {
   const source = style.model.text.slice(line.start, line.end);
   const isHistory = fields.some(({ name }) => /^(?:revision|version)$/i.test(name));
   const values = fields.map((field) => {
@@ -349,11 +352,35 @@ function renderFieldLine(line: Line, fields: readonly Field[], header: RecordHea
   });
 
   const lineBreak = source.endsWith('  ') ? '  ' : '';
+  return [replaceSpans(line.text, edits).trimEnd() + lineBreak];
+}
+
+/** Writes each field of a line as if it were alone, and joins them with the model's separators. */
+function renderSharedLine(line: Line, fields: readonly Field[], header: RecordHeader, style: RecordStyle): string[] {
+  const read = (start: number, end: number): string => line.text.slice(start - line.start, end - line.start);
+  let text = '';
+  let lineEnd = '';
+  for (const field of fields) {
+    if (field.part === undefined) continue;
+    const { start, end, cut } = field.part;
+    const ownLine = { start, end, text: read(start, end) };
+    const [rendered] = renderValues(ownLine, [{ ...field, line: ownLine }], header, style);
+    if (rendered !== undefined) text += (text === '' ? getLineMarker(line) : read(cut.start, start)) + rendered;
+    lineEnd = style.model.text.slice(end, line.end);
+  }
+  return text === '' ? [] : [text + (/^(?: {2,}|\\)$/.test(lineEnd) ? lineEnd : '')];
+}
+
+/** Rewrites one of the model's lines with the new record's values. The status line is followed by the extra fields. */
+function renderFieldLine(line: Line, fields: readonly Field[], header: RecordHeader, style: RecordStyle): string[] {
+  const render = fields[0]?.part === undefined ? renderValues : renderSharedLine;
+  const rendered = render(line, fields, header, style);
+
   const status = fields.find(({ name }) => isStatusName(name));
-  const hasExtras = status !== undefined && status.start === locateStatuses(style.model).at(-1)?.start;
-  const rendered = [replaceSpans(line.text, edits).trimEnd()];
-  if (hasExtras) rendered.push(...formatExtraFields(status, header, style.model, style.neighbors));
-  return rendered.map((text) => text + lineBreak);
+  if (status === undefined || status.start !== locateStatuses(style.model).at(-1)?.start) return rendered;
+  const lineBreak = style.model.text.endsWith('  ', line.end) ? '  ' : '';
+  const extraLines = formatExtraFields(status, header, style.model, style.neighbors);
+  return [...rendered, ...extraLines.map((text) => text + lineBreak)];
 }
 
 /** Matches a blank line, a rule (`---`), or the marker for a table of contents (`[TOC]`). */

@@ -166,7 +166,8 @@ export function takeStatus(body: string): { readonly body: string; readonly stat
   const field = locateStatuses(outlineRecord(title + body)).find(
     ({ value }) => classifyStatusText(value) !== undefined,
   );
-  const edits = field?.form === 'line' || field?.form === 'section' ? [{ ...field.line, text: '' }] : [];
+  const edits =
+    field?.form === 'line' || field?.form === 'section' ? [{ ...(field.part?.cut ?? field.line), text: '' }] : [];
   return { body: replaceSpans(title + body, edits).slice(title.length), status: field?.value };
 }
 
@@ -307,7 +308,8 @@ function placeTexts(record: NewRecord & RecordHeader, style: RecordStyle): Reado
   const uncertainLines = style.model.sections
     .filter((section) => !sections.includes(section) || section.heading.level > 2)
     .flatMap(({ lines }) => lines);
-  const fields = style.model.fields.filter(({ line }) => !uncertainLines.includes(line));
+  // A line of several fields has no room for prose.
+  const fields = style.model.fields.filter(({ line, part }) => !uncertainLines.includes(line) && part === undefined);
   return sortTexts(record.isDocument ? { ...record, body: '', fields: {} } : record, proseSections, fields, style);
 }
 

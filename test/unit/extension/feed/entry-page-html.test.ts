@@ -212,6 +212,11 @@ describe("a record's page", () => {
 
   it("puts the name of an entry's field above its value", async () => {
     assert.match(await renderContent('Title\n\n**Date**: May\n**Owner**: Ada'), /Date<\/h3><p>May.*Owner<\/h3><p>Ada/s);
+    for (const separator of [' | ', ' · ', ', ', '<br>', ' &nbsp;|&nbsp; '])
+      assert.match(
+        await renderContent(`Title\n\n**Date:** *1* May${separator}**Owner:** \`Ada\`${separator}**Team:** Web`),
+        /Date<\/h3><p><em>1<\/em> May<\/p>.*Owner<\/h3><p><code>Ada<\/code><\/p>.*Team<\/h3><p>Web/s,
+      );
     for (const label of ['**Context**:', '**Context:**', '**Context** :'])
       assert.match(await renderContent(`Title\n\n${label} Slow.`), /class="field">Context<\/h3><p>Slow\.<\/p>/);
     assert.match(await renderContent('Title\n\n**Context**: Slow.\n\n## Reads'), /<h3.*Context.*Slow.*<h4.*Reads/s);

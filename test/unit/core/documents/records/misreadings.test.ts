@@ -51,8 +51,18 @@ describe('a record that is easy to misread', () => {
     ],
     [`${withHead('Date: 2024-01-05')}\n\n## Option B\n\n### Status\n\nThis design was replaced by ADR-2.`, 'current'],
     [withHead('Rejected requests are logged.'), 'current'],
+    [withHead('**Status:** Proposed · **Date:** 2026-04-03'), 'proposed'],
+    [withHead('**Date**: 2026-04-03 **Status**: Rejected **Deciders**: Ada'), 'obsolete'],
+    [withHead('- Date: 2026-04-03; Status: Rejected'), 'obsolete'],
+    [withHead('**Status:** Accepted | **Superseded by:** —'), 'current'],
+    [`${withHead('Status: Accepted')}\n\n## Option B\n\n**Cost:** High, **Status:** Rejected`, 'current'],
     [`---\nstatus: accepted\nsuperseded_by: []\nwithdrawn_at: null\n---\n${withHead('')}`, 'current'],
   ];
+  it('is still recognized as it was shared while its status line was misread', async () => {
+    const { formerReadings } = await read(withHead('**Status:** Accepted | **Superseded by:** —'));
+    assert.deepEqual(formerReadings?.[0], { status: 'Superseded' });
+  });
+
   for (const [text, stage, doubt] of STATUSES) {
     it(`is ${stage}: ${JSON.stringify(text.split('## Context', 1)[0])}`, async () => {
       const record = await read(text);

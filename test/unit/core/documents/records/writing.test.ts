@@ -181,6 +181,34 @@ describe('writing a record', () => {
       assert.equal(renderRecord(RECORD, undefined, toNeighbors(model, model, model)), expected);
     });
 
+  const SHARED_LINES = [
+    [
+      '**Status:** Accepted | **Date:** 2024-01-0@ | **Review:** 2028-02-0@',
+      '**Status:** Accepted | **Date:** 2026-03-01 | **Review:**',
+    ],
+    [
+      '- Date: 2024-01-0@ · Team: T@ · Status: Accepted · Owner: Eve',
+      '- Date: 2026-03-01 · Team: · Status: Accepted · Owner: ada',
+    ],
+    ['**Supersedes:** ADR-@, **Status: Accepted**, **Date:** 2024-01-0@', '**Status: Accepted**, **Date:** 2026-03-01'],
+  ] as const;
+  for (const [line, expected] of SHARED_LINES)
+    it(`fills in each field of ${JSON.stringify(line)}`, () => {
+      const texts = ['3', '2', '1'].map(
+        (digit) => `# T\n\n${line.replaceAll('@', digit)}\n\n## Context\n\n## Decision\n`,
+      );
+      assert.equal(renderRecord(RECORD, undefined, toNeighbors(...texts)).split('\n')[2], expected);
+    });
+
+  it('puts what a record applies to below a line of several fields', () => {
+    const text = '# T\n\n- **Date:** 2024-01-05 | **Status:** Accepted | **Owner:** Eve\n\n## Decision\n';
+    const lines = renderRecord({ ...RECORD, about: ['a.ts'] }, undefined, toNeighbors(text, text, text)).split('\n');
+    assert.deepEqual(lines.slice(2, 4), [
+      '- **Date:** 2026-03-01 | **Status:** Accepted | **Owner:** ada',
+      '- **Applies to:** `a.ts`',
+    ]);
+  });
+
   it('leaves out what most neighbors leave out', () => {
     const usual = '# T\n\n## Context\n\n## Decision\n\n## Risks\n';
     const full = `${usual}\n## Consequences\n`;

@@ -254,7 +254,7 @@ Das Geheimwort für die Zertifikatsverwaltung ist nicht l&auml;nger\nсисте�
   });
 
   it("change only with the schema's version, because erasing an entry computes them again", () => {
-    assert.deepEqual([CACHE_SCHEMA.version, sha256Hex(buildIndexText(secret).join()).slice(0, 8)], [7, '6e1e3f87']);
+    assert.deepEqual([CACHE_SCHEMA.version, sha256Hex(buildIndexText(secret).join()).slice(0, 8)], [8, '6e1e3f87']);
   });
 }
 
