@@ -296,13 +296,13 @@ describe('a background hub', () => {
       startOnTerminal(['hub', 'invite', ...args, '--data-dir', dataDir], { ...at(), cwd: shop });
 
     assert.match((await invite('ada', '--no-input').finished).stdout, /won't work from other machines/);
-    const declined = invite('ada');
+    const declined = invite('bea');
     await declined.says(/open it to your network\?/);
     declined.type('\r');
     await declined.finished;
     assert.equal(address(), `127.0.0.1:${port}`);
 
-    const accepted = invite('ada');
+    const accepted = invite('dee');
     await accepted.says(/open it to your network\?/);
     accepted.type('y\r');
     await accepted.says(/its own file\?/);
