@@ -14,7 +14,6 @@ export const CURRENT_VERSION = '4.151.0';
 export const FLOOR_VERSION = '4.133.0';
 /** The oldest Node.js that such an editor may have. */
 const NODE_VERSION = '24.15.0';
-const RIPGREP_VERSION = '1.18.0';
 
 const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '../..');
 
@@ -80,18 +79,6 @@ function removeUnused(vscode) {
   fs.writeFileSync(file, JSON.stringify(manifest));
 }
 
-/** Older servers expect ripgrep, which `workspace.findFiles` uses, in `@vscode/ripgrep/bin`. */
-function provideRipgrep(folder, vscode) {
-  const ripgrepFolder = path.join(vscode, 'node_modules/@vscode/ripgrep');
-  if (!fs.existsSync(ripgrepFolder)) return;
-  // Unpack ripgrep directly, because `npm install` would remove the other unpacked packages.
-  const ripgrep = unpack(folder, `@vscode/ripgrep-linux-${os.arch()}`, RIPGREP_VERSION);
-  const bin = path.join(ripgrepFolder, 'bin');
-  fs.mkdirSync(bin, { recursive: true });
-  fs.copyFileSync(path.join(ripgrep, 'bin/rg'), path.join(bin, 'rg'));
-  fs.chmodSync(path.join(bin, 'rg'), 0o755);
-}
-
 function build(version, folder) {
   fs.mkdirSync(folder, { recursive: true });
   fs.writeFileSync(path.join(folder, 'package.json'), '{"private":true}\n');
@@ -99,7 +86,6 @@ function build(version, folder) {
   const vscode = path.join(unpack(folder, 'code-server', version), 'lib/vscode');
   removeUnused(vscode);
   npmInstall(vscode, '--omit=dev');
-  provideRipgrep(folder, vscode);
   fs.symlinkSync('node_modules', path.join(vscode, 'node_modules.asar'));
 }
 

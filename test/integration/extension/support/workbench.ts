@@ -3,13 +3,14 @@
  * pages act as its windows. All files, including the home directory, stay inside one temporary folder.
  */
 
+import assert from 'node:assert/strict';
 import { execFileSync, spawn, type ChildProcess, type ChildProcessByStdio } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import type { Readable } from 'node:stream';
 import { chromium, type BrowserContext, type Page } from 'playwright-core';
-import { isProcessAlive } from '../../../../core/machine/files/platform';
+import { findCommand, isProcessAlive } from '../../../../core/machine/files/platform';
 import { until } from '../../../support/processes';
 import { readHub } from './hub';
 import {
@@ -34,6 +35,8 @@ export interface WorkbenchOptions {
   /** The extension to install before the server starts. */
   readonly vsix?: string | undefined;
   readonly env?: Readonly<Record<string, string>>;
+  /** Leaves no Node.js on the server's PATH. */
+  readonly withoutNode?: boolean;
   readonly settings?: Readonly<Record<string, unknown>>;
   readonly keybindings?: readonly { readonly key: string; readonly command: string }[];
   /** Uses a default profile with no settings, and all built-in extensions. */
@@ -117,6 +120,14 @@ const FOREIGN_ENV = /^(CODE_SERVER_|VSCODE_|ELECTRON_|NODE_OPTIONS$|CTX_HOME$|CT
 function cleanEnv(home: string, more: Readonly<Record<string, string>>): NodeJS.ProcessEnv {
   const kept = Object.entries(process.env).filter(([name]) => !FOREIGN_ENV.test(name));
   return { ...Object.fromEntries(kept), HOME: home, USERPROFILE: home, ...more };
+}
+
+/** Creates a folder with the programs that the extension uses, but no Node.js, which many of its users lack. */
+function linkProgramsExceptNode(folder: string): string {
+  fs.mkdirSync(folder);
+  for (const name of ['git', 'sh', 'bash'])
+    fs.symlinkSync(findCommand(name, process.env) ?? assert.fail(`${name} is missing`), path.join(folder, name));
+  return folder;
 }
 
 export function within<T>(promise: Promise<T>, deadlineMs: number, what: string): Promise<T> {
@@ -208,6 +219,7 @@ function layOut({
 export async function openWorkbench(options: WorkbenchOptions): Promise<Workbench> {
   const layout = layOut(options);
   const env = cleanEnv(layout.home, options.env ?? {});
+  if (options.withoutNode === true) env['PATH'] = linkProgramsExceptNode(path.join(layout.dir, 'bin'));
   const { main, node } = options.install;
   const install = (vsix: string): void =>
     void execFileSync(node, [main, '--install-extension', vsix, ...layout.args], { env, stdio: 'pipe' });

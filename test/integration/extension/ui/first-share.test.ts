@@ -1,4 +1,7 @@
-/** The main job, from a fresh install of the VSIX: sharing a decision, and reading it in another project's feed. */
+/**
+ * The main job, from a fresh install of the VSIX on a machine without Node.js: sharing a decision, and reading it in
+ * another project's feed.
+ */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -61,6 +64,7 @@ story('the first share', function () {
       ...setup,
       keybindings,
       env: { CTX_HUB_PORT: String(await freePort()) },
+      withoutNode: true,
       machineSettings: { 'ctxHub.localHub.port': port },
     });
     writeFiles({ dir: path.join(bench.dir, 'shop') }, SHOP);
