@@ -53,7 +53,10 @@ function signAgain(file: string, keys: Change<Buffer>, rewrite: (text: string) =
 }
 
 function relocateProject(home: string, project: Change<string>, rewrite: (text: string) => string): void {
-  const userKey = fs.readFileSync(path.join(home, '.ctx/.ctx.key'));
+  const keyFile = path.join(home, '.ctx/.ctx.key');
+  // A user who has never connected has signed nothing.
+  if (!fs.existsSync(keyFile)) return;
+  const userKey = fs.readFileSync(keyFile);
   const keys = {
     from: hmac(userKey, `ctx-place.v1\n${project.from}`),
     to: hmac(userKey, `ctx-place.v1\n${project.to}`),
