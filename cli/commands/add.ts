@@ -1,6 +1,7 @@
 /** `ctx add`: writes an entry to its file and optionally shares it. The local write is never rolled back. */
 
 import { Option, type Command } from 'commander';
+import { COLOR_CODES_NOTICE } from '../../core/base/color-codes';
 import { ERROR_CODE_INFO, getErrorMessage, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { shellCommand } from '../../core/base/shell-quote';
@@ -19,7 +20,7 @@ import type { ParsedDocument } from '../../core/documents/authoring/entry-docume
 import type { Prompter } from '../../core/machine/terminal/prompter';
 import { createPrompter } from '../../core/machine/terminal/prompts';
 import { hasExplanation } from '../../core/model/context-files/completeness';
-import { COLOR_CODES_NOTICE, losesColorCodes, readInputParts } from '../../core/model/context-files/entry-input';
+import { losesColorCodes, readInputParts } from '../../core/model/context-files/entry-input';
 import { isPlaceholder } from '../../core/model/context-files/fields';
 import { ENTRY_TYPES, type EntryType } from '../../core/model/entry/entry';
 import { listInputFields } from '../../core/model/fields/field-table';

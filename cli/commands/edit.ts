@@ -2,6 +2,7 @@
 
 import path from 'node:path';
 import type { Command } from 'commander';
+import { COLOR_CODES_NOTICE, hasColorCodes } from '../../core/base/color-codes';
 import { HubError, onHubError } from '../../core/base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../core/base/limits';
 import type { ProgramIo } from '../../core/base/program-io';
@@ -13,7 +14,6 @@ import { fromEntryDocument, toEntryDocument } from '../../core/documents/authori
 import { readRegularFile } from '../../core/machine/files/regular-file';
 import type { Prompter } from '../../core/machine/terminal/prompter';
 import { createPrompter, type InputFlags } from '../../core/machine/terminal/prompts';
-import { COLOR_CODES_NOTICE, hasColorCodes } from '../../core/model/context-files/entry-input';
 import { toLf } from '../../core/model/context-files/fields';
 import { getEntryKind } from '../../core/model/entry/entry-kind';
 import { formatRetractionAdvice, getItemArgument } from '../../core/model/entry/shared-versions';

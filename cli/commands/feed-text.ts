@@ -14,11 +14,12 @@ import { describeNote, describeReplyCount, formatNoteText, type Note } from '../
 import { type FeedReader, isChangedRule } from '../../core/model/entry/read-mark';
 import { getStage, type RelatedEntry } from '../../core/model/entry/stage';
 import { getStageNotes, listCredits } from '../../core/model/entry/stage-notes';
-import { toPlainTitle, toSingleLine } from '../../core/model/entry/untrusted-text';
-import { quoteMention } from '../../core/model/lifecycle/audience';
+import { toPlainTitle } from '../../core/model/entry/untrusted-text';
+import type { Mention } from '../../core/model/lifecycle/audience';
 import { buildEntryLink, type LinkedHub } from '../../core/model/protocol/entry-link';
 import { extractSummary } from '../../core/reading/search/excerpts';
 import { type EntryView, getOriginBeside, type ReceivedView } from '../../core/reading/view/entry-view';
+import { listPreviewLines, previewMention } from '../../core/reading/view/previews';
 import { findRetirementReason } from '../../core/reading/view/retirement-reason';
 import { toWrittenLines } from '../common/note-lines';
 import { WEEKDAYS } from '../common/parse-since';
@@ -84,8 +85,9 @@ const QUOTE_INDENT = '      ';
 
 /** Indents a reply's lines below its writer's name, so that none can imitate another reply. */
 export function quoteReply(reply: Note, entry: Pick<EntryView, 'number'>, style: TerminalStyle): string[] {
-  const separator = reply.text.includes('\n') ? '\n' : ' ';
-  const text = `${describeNote(reply)}:${separator}${reply.text}`;
+  const previewLines = listPreviewLines(reply);
+  const separator = previewLines.length > 1 ? '\n' : ' ';
+  const text = `${describeNote(reply)}:${separator}${previewLines.join('\n')}`;
   const [firstLine, ...laterLines] = toWrittenLines(text, style.width - QUOTE_INDENT.length);
 
   const lines = [`    ${firstLine}`];
@@ -220,7 +222,15 @@ export function formatFeedRows(
   return output;
 }
 
-const MAX_QUOTE_LENGTH = 300;
+/** Returns a mention's note. Of one that is too long to quote whole, only the question is left. */
+function shortenToQuestion(mention: Mention, entry: ReceivedView, style: TerminalStyle): Note | undefined {
+  const { note } = mention;
+  if (note === undefined) return undefined;
+  const lines = toWrittenLines(listPreviewLines(note).join('\n'), style.width - QUOTE_INDENT.length);
+  if (lines.length < MAX_QUOTED_LINES) return note;
+  const text = `${previewMention(mention, entry)}\nThe whole reply: ctx show ${entry.number}`;
+  return { ...note, text, format: undefined };
+}
 
 /** Quotes each mention below its entry's row, because it is often a question for the user. */
 export function formatMentions(
@@ -235,9 +245,11 @@ export function formatMentions(
   for (const [index, { entry, mentions }] of mentioned.entries()) {
     lines.push(rows[index]?.text.trimEnd() ?? '');
     const inText = mentions.find(({ note }) => note === undefined);
-    const line = inText && quoteMention(inText, entry);
-    if (line !== undefined) lines.push(...wrapBelowRow(`> ${toSingleLine(line, MAX_QUOTE_LENGTH)}`, style));
-    const notes = mentions.map(({ note }) => note).filter((note) => note !== undefined);
+    const line = inText && previewMention(inText, entry);
+    if (line !== undefined) lines.push(...wrapBelowRow(`> ${line}`, style));
+    const notes = mentions
+      .map((mention) => shortenToQuestion(mention, entry, style))
+      .filter((note) => note !== undefined);
     lines.push(...quoteNewestNotes(entry, notes, style));
   }
   return lines.map((line) => `${line}\n`).join('');

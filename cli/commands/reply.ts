@@ -1,6 +1,7 @@
 /** `ctx reply`: answers or comments on an entry, without judging it. */
 
 import type { Command } from 'commander';
+import { COLOR_CODES_NOTICE, hasColorCodes } from '../../core/base/color-codes';
 import { HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { shellCommand } from '../../core/base/shell-quote';
@@ -9,7 +10,14 @@ import { editText, writeDraftFile } from '../common/draft-file';
 import { IDENTIFIER_HELP } from '../common/entry-options';
 import { allowLeadingDash } from '../common/leading-dash';
 import { openCommandCheckout } from '../common/open-checkout';
-import { addCommand, type JsonFlag, printResult, sanitizeLine, sanitizeTitle } from '../common/output';
+import {
+  addCommand,
+  createNoticePrinter,
+  type JsonFlag,
+  printResult,
+  sanitizeLine,
+  sanitizeTitle,
+} from '../common/output';
 import { explainUnsentNote, lookUpQuietly } from '../common/unsent-note';
 import type { CommandContext } from './command-context';
 import { resolveEntryOrLink } from './entry-lookup';
@@ -70,6 +78,7 @@ async function runReply(reference: string, words: readonly string[], flags: Repl
   const { sequence, isRepeated, text } =
     givenText === undefined ? await writeInEditor(reference, send, flags, io) : await sendOrExplain(givenText);
   lookup.printWarnings();
+  if (hasColorCodes(text)) createNoticePrinter(io)(COLOR_CODES_NOTICE);
 
   const { id, type, origin = catalog.project, number } = entry;
   const action = isRepeated ? 'You have already sent this reply to' : 'Replied to';

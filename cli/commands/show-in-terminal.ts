@@ -130,13 +130,18 @@ function getPageStyle(io: ProgramIo): TerminalStyle {
   return { ...style, width: Math.min(style.width, MAX_WIDTH) };
 }
 
-function loadEntryTargets(entry: EntryView, catalog: Catalog): Promise<LocalPathTargets> {
+function loadEntryTargets(entry: EntryView, { notes }: EntryNotes, catalog: Catalog): Promise<LocalPathTargets> {
   const { origin = catalog.project, id, content, newer_version: newerVersion } = entry;
   const loadPages = async (): Promise<ProjectPages> =>
     origin === catalog.project
       ? loadCheckoutPages(catalog)
       : loadHubPages(await readQueryAccess(catalog.reader, catalog.options.env, 'guide-search'), origin);
-  const text = { origin, id, content: newerVersion?.content ? `${content}\n\n${newerVersion.content}` : content };
+  const text = {
+    origin,
+    id,
+    notes,
+    content: newerVersion?.content ? `${content}\n\n${newerVersion.content}` : content,
+  };
   return loadPathTargets(catalog.options, text, entry.source === 'local' ? entry.file : undefined, loadPages);
 }
 
@@ -239,7 +244,7 @@ export async function showInTerminal(
 
   const number = getEntryNumber(entry) ?? newerVersion?.sequence;
   const commandName = getEntryNumber(entry) === undefined ? number : await findCommandName(catalog, entry);
-  const targets = await loadEntryTargets(entry, catalog);
+  const targets = await loadEntryTargets(entry, entryNotes, catalog);
   const otherProject = entry.origin === catalog.project ? undefined : entry.origin;
   const linkLines = await renderLinks(targets, otherProject, catalog, io);
   const footer = joinDetails([

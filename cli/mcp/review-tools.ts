@@ -1,13 +1,13 @@
 /** MCP tools for reviewing and updating local entries. */
 
 import * as z from 'zod';
+import { COLOR_CODES_NOTICE, hasColorCodes } from '../../core/base/color-codes';
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { type EntryUpdate, type StepResult, type Verdict, WITHHELD_NOTES } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
 import { reviewProject } from '../../core/client/review/review';
 import { READ_ONLY } from '../../core/integrations/agent/tool-definitions';
-import { COLOR_CODES_NOTICE, hasColorCodes } from '../../core/model/context-files/entry-input';
 import { utf8Length } from '../../core/model/entry/entry';
 import { compareNewestFirst } from '../../core/model/entry/entry-time';
 import { getShareNote } from '../../core/model/entry/share-notes';

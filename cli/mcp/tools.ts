@@ -5,6 +5,7 @@
 import path from 'node:path';
 import { McpServer } from '@modelcontextprotocol/server';
 import * as z from 'zod';
+import { COLOR_CODES_NOTICE } from '../../core/base/color-codes';
 import { HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { DAY_MS } from '../../core/base/units';
@@ -30,7 +31,7 @@ import { formatRecentEntries } from '../../core/integrations/agent/tool-results'
 import { asHubError } from '../../core/machine/files/file-errors';
 import { userHome } from '../../core/machine/files/platform';
 import { findRepositoryRoot } from '../../core/machine/git/repository';
-import { COLOR_CODES_NOTICE, losesColorCodes } from '../../core/model/context-files/entry-input';
+import { losesColorCodes } from '../../core/model/context-files/entry-input';
 import { ENTRY_TYPES, FLAG_KINDS } from '../../core/model/entry/entry';
 import { ENTRY_KINDS, toEntryType } from '../../core/model/entry/entry-kind';
 import { escapeLine, toSingleLine } from '../../core/model/entry/untrusted-text';

@@ -1,10 +1,11 @@
 /** Share, Keep Without Sharing and Discard for an entry's own document. Only the first two write to the project. */
 
 import * as vscode from 'vscode';
+import { COLOR_CODES_NOTICE, hasColorCodes } from '../../core/base/color-codes';
 import { getErrorMessage, HubError, onHubError } from '../../core/base/errors';
 import type { ShareOutcome } from '../../core/client/operations/change';
 import { fromEntryDocument, parseNewDocument, toEntryDocument } from '../../core/documents/authoring/entry-document';
-import { COLOR_CODES_NOTICE, hasColorCodes, readInputParts } from '../../core/model/context-files/entry-input';
+import { readInputParts } from '../../core/model/context-files/entry-input';
 import { toLf } from '../../core/model/context-files/fields';
 import { toPlainTitle } from '../../core/model/entry/untrusted-text';
 import { showUntilEdited } from '../common/passing-notice';

@@ -2,15 +2,17 @@
 
 import fs from 'node:fs';
 import * as vscode from 'vscode';
+import { MAX_REASON_LENGTH } from '../../core/base/limits';
 import { pluralize } from '../../core/base/units';
 import { findUnreadReplies } from '../../core/client/catalog/user-feed';
 import type { Change, ChangeResult } from '../../core/client/operations/change';
 import { toEntryDocument } from '../../core/documents/authoring/entry-document';
 import { hasHeadingEntries } from '../../core/model/context-files/parse';
-import { describeNote, formatNoteText, keepNewestNotes, type Note } from '../../core/model/entry/notes';
+import { describeNote, keepNewestNotes, type Note } from '../../core/model/entry/notes';
 import { formatDraftName, getAcceptanceLabel } from '../../core/model/entry/stage-notes';
 import { toPlainTitle } from '../../core/model/entry/untrusted-text';
 import { WORDING } from '../../core/model/entry/wording';
+import { previewNote } from '../../core/reading/view/previews';
 import { toMessageText } from '../common/safe-text';
 import { askText, SavedText } from '../common/text-prompt';
 import {
@@ -79,7 +81,7 @@ const MAX_QUOTED_REPLIES = 3;
 function quoteReplies(replies: readonly Note[]): string[] {
   const { notes, omitted } = keepNewestNotes(replies, MAX_QUOTED_REPLIES);
   const heading = `It has ${pluralize(replies.length, 'unread reply', 'unread replies')}`;
-  const quotes = notes.map((reply) => `${describeNote(reply)}: ${formatNoteText(reply.text)}`);
+  const quotes = notes.map((reply) => `${describeNote(reply)}: ${previewNote(reply, MAX_REASON_LENGTH)}`);
   return [omitted === 0 ? `${heading}:` : `${heading}. The latest:`, ...quotes];
 }
 

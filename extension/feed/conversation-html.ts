@@ -10,6 +10,7 @@ import {
   type Note,
 } from '../../core/model/entry/notes';
 import { buildNoteText } from '../../core/reading/page/build-note';
+import type { TextLinks } from '../../core/reading/page/links';
 import { escapeHtml, printHtml } from '../../core/reading/page/print-html';
 import type { CodeBlock } from '../../core/reading/page/tree';
 import { REPLY_BOX_ID } from '../webview/page-messages';
@@ -38,11 +39,13 @@ const TIME_FORMAT = { dateStyle: 'medium', timeStyle: 'short' } as const;
 const printCode = ({ code }: CodeBlock): string => `<pre tabindex="0"><code>${escapeHtml(code)}</code></pre>`;
 
 /** @param actions HTML to show after the time */
-function renderNote(note: Note, actions = ''): string {
+function renderNote(note: Note, actions = '', links?: TextLinks): string {
   const time = note.at === '' ? '' : ` · ${new Date(note.at).toLocaleString('en-US', TIME_FORMAT)}`;
   const heading = `<p class="writer muted"><strong>${escapeHtml(describeNote(note))}</strong>${time}${actions}</p>`;
   const text =
-    note.text === '' ? '' : `<div class="remark-text" dir="auto">${printHtml(buildNoteText(note), printCode)}</div>`;
+    note.text === ''
+      ? ''
+      : `<div class="remark-text" dir="auto">${printHtml(buildNoteText(note, links), printCode)}</div>`;
   return `<div class="remark${note.isOpen ? ' open-flag' : ''}" id="${getNoteId(note.sequence)}">${heading}${text}</div>`;
 }
 
@@ -58,7 +61,12 @@ export function renderUnreadReplies(replies: readonly Note[]): string {
  * Renders the notes, and the place for the reply box.
  * @param client the user's, whose own notes can be erased
  */
-export function renderConversation({ notes, omitted }: EntryNotes, selected: SelectedEntry, client: string): string {
+export function renderConversation(
+  { notes, omitted }: EntryNotes,
+  selected: SelectedEntry,
+  client: string,
+  links?: TextLinks,
+): string {
   const entry = toSelectedEntry(selected);
   const draft = `${selected.entry.origin}/${selected.entry.first_id ?? selected.entry.id}`;
   const replyBox = `<div id="${REPLY_BOX_ID}" data-draft="${escapeHtml(draft)}"></div>`;
@@ -73,7 +81,7 @@ export function renderConversation({ notes, omitted }: EntryNotes, selected: Sel
   }
   for (const note of notes) {
     const eraseLink = canErase(note, client) ? ` · ${renderEraseLink(entry, note)}` : '';
-    parts.push(renderNote(note, eraseLink));
+    parts.push(renderNote(note, eraseLink, links));
   }
   parts.push(replyBox);
   return `<section class="conversation">${parts.join('\n')}</section>`;

@@ -12,6 +12,7 @@ import { escapeLine, toPlainTitle, toSingleLine } from '../../core/model/entry/u
 import { capitalize } from '../../core/model/fields/labels';
 import { formatLabeledTitle } from '../../core/reading/code-links/link-text';
 import type { ReceivedView } from '../../core/reading/view/entry-view';
+import { previewMention, previewNote } from '../../core/reading/view/previews';
 import { findRetirementReason } from '../../core/reading/view/retirement-reason';
 import { getBadgeUri } from '../common/row-badges';
 import { toStableCommand } from '../common/stable-command';
@@ -122,10 +123,19 @@ export function getEntryContextValue(
   return ['entry', ...names, ...stageActions].join('.');
 }
 
+const MAX_PREVIEW_LENGTH = 120;
+
 /** Says why an entry is listed under "For you", unless its labels do. */
-function listConcernLabels({ concern, replies, mentions }: EntryRow): string[] {
-  const reply = replies?.at(-1) ?? mentions?.at(-1)?.note;
-  if (reply !== undefined) return [`${describeNote(reply)}: ${toSingleLine(reply.text)}`];
+function listConcernLabels({ entry, concern, replies, mentions }: EntryRow): string[] {
+  const mention = mentions?.at(-1);
+  const reply = replies?.at(-1) ?? mention?.note;
+  if (reply !== undefined) {
+    const isMention = mention?.sequence === reply.sequence;
+    const preview = isMention
+      ? previewMention(mention, entry, MAX_PREVIEW_LENGTH)
+      : previewNote(reply, MAX_PREVIEW_LENGTH);
+    return [`${describeNote(reply)}: ${preview}`];
+  }
   if (concern?.kind === 'mention') return ['mentions you'];
   if (concern?.kind !== 'answer') return [];
   const { answer } = concern;

@@ -16,16 +16,17 @@ import { getEntryKind, getPreviewText } from '../../core/model/entry/entry-kind'
 import type { EntryNotes } from '../../core/model/entry/notes';
 import type { ReadMark } from '../../core/model/entry/read-mark';
 import { getStage } from '../../core/model/entry/stage';
-import { toSingleLine } from '../../core/model/entry/untrusted-text';
 import { getSourcePath } from '../../core/model/fields/parse';
-import { type Mention, quoteMention } from '../../core/model/lifecycle/audience';
+import type { Mention } from '../../core/model/lifecycle/audience';
 import { findReferences, findSuccessorReference } from '../../core/model/lifecycle/references';
 import type { ChainLink } from '../../core/model/lifecycle/replacement-chain';
 import { formatLabeledTitle } from '../../core/reading/code-links/link-text';
-import type { LinkTarget } from '../../core/reading/page/links';
+import { withoutImage } from '../../core/reading/page/links';
 import { mayHaveImage } from '../../core/reading/page/list-images';
+import { escapeHtml } from '../../core/reading/page/print-html';
 import { extractSummary } from '../../core/reading/search/excerpts';
 import type { EntryView, ReceivedView } from '../../core/reading/view/entry-view';
+import { previewMention } from '../../core/reading/view/previews';
 import { findRetirementReason } from '../../core/reading/view/retirement-reason';
 import { toMessageText } from '../common/safe-text';
 import { describeShare } from '../language/share-states';
@@ -47,7 +48,6 @@ import { MISSING_ENTRY_MESSAGE, parseEntryUri } from './entry-uri';
 import { HubImages } from './hub-images';
 import { describeListedChange } from './listed-change';
 import { type ConversationPlace, loadConversation } from './load-conversation';
-import { textToHtml } from './page-html';
 import { buildActionHref, ACTION_TITLES, toFileHref } from './page-links';
 import { layOutEntry, type PageExtras, toHoverMarkdown } from './page-markdown';
 import { SlowLookup } from './slow-lookup';
@@ -285,9 +285,10 @@ async function describePage(
     const pages = await slow.pages.get(() => loadPages(reader, origin, owner).catch(() => NO_PAGES));
     return pages ?? NO_PAGES;
   };
+  const conversation = shared && (await loadConversation(reader, shared.entry, place));
   const targets = await loadPathTargets(
     { paths: reader.paths, project: reader.origin, openFolders: entry.openFolders, env: process.env },
-    shown,
+    { ...shown, notes: conversation?.notes.notes },
     owner?.id === reader.id ? local?.file : undefined,
     findPages,
   );
@@ -306,12 +307,11 @@ async function describePage(
     source: reader.id,
     entry: { origin, type, id, number, first_id, title: getTitle(shared?.shown.content ?? content) },
   };
-  const conversation = shared && (await loadConversation(reader, shared.entry, place));
   const extras: PageExtras = {
     notice: explainText(entry),
     omitsLabel: related && related.label === undefined,
     flagNotes: conversation?.notes,
-    conversation: conversation?.html,
+    conversation: conversation?.render(links),
     pendingSuccessor: await findPendingSuccessor(entry),
     actions: listActions(entry).map((action) => [ACTION_TITLES[action], buildActionHref(action, selected)]),
     history: shared && { ...shared.changes, getHref: (versionId) => buildActionHref('history', selected, versionId) },
@@ -328,11 +328,9 @@ async function describePage(
   return { title: getTitle(content), parts, links };
 }
 
-const withoutImage = ({ readImage: _readImage, ...target }: LinkTarget): LinkTarget => target;
-
 function renderMention(mention: Mention, entry: ReceivedView): string | undefined {
-  const line = quoteMention(mention, entry);
-  return line && `<blockquote class="quote">${textToHtml(toSingleLine(line, MAX_LISTED_LENGTH))}</blockquote>`;
+  const line = previewMention(mention, entry, MAX_LISTED_LENGTH);
+  return line && `<blockquote class="quote">${escapeHtml(line)}</blockquote>`;
 }
 
 interface ListOptions {
@@ -374,7 +372,7 @@ export async function renderListedEntry(
   const paths = new Map([...pathLinks].map(([path, target]) => [path, withoutImage(target)]));
 
   const summary = isLong ? extractSummary(blankFencedCode(shown.content)) : undefined;
-  // If only a part of the text is shown, quote the line that mentions the user.
+  // If only a part of the text is shown, quote the paragraph that mentions the user.
   const isPartial = isLong || change?.isEnough === true || mentioned?.proposedContent !== undefined;
   const quote = isPartial && mentioned !== undefined ? renderMention(mentioned, entry) : undefined;
   return renderListedEntryHtml(

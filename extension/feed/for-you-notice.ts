@@ -6,9 +6,9 @@ import { getPersonName } from '../../core/model/entry/entry';
 import { formatNames } from '../../core/model/entry/mention-notice';
 import { describeReplyCount } from '../../core/model/entry/notes';
 import { isMentionRead } from '../../core/model/entry/read-mark';
-import { toPlainTitle, toSafeName, toSingleLine } from '../../core/model/entry/untrusted-text';
-import { quoteMention } from '../../core/model/lifecycle/audience';
+import { toPlainTitle, toSafeName } from '../../core/model/entry/untrusted-text';
 import type { ReceivedView } from '../../core/reading/view/entry-view';
+import { previewMention, previewNote } from '../../core/reading/view/previews';
 import type { FeedReadState } from './feed-model';
 
 /** A mention or a reply. */
@@ -28,7 +28,12 @@ export function listUnreadMessages({ mark, mentioned = [], replied = [] }: FeedR
   const messages = new Map<number, UnreadMessage>();
   for (const { entry, replies } of replied) {
     for (const note of replies)
-      messages.set(note.sequence, { ...note, entry, isMention: false, getQuote: () => note.text });
+      messages.set(note.sequence, {
+        ...note,
+        entry,
+        isMention: false,
+        getQuote: () => previewNote(note, MAX_QUOTE_LENGTH),
+      });
   }
   for (const { entry, mentions } of mentioned) {
     const unread = mentions.filter((mention) => !isMentionRead(mention, entry, mark));
@@ -37,7 +42,7 @@ export function listUnreadMessages({ mark, mentioned = [], replied = [] }: FeedR
         ...mention,
         entry,
         isMention: true,
-        getQuote: () => quoteMention(mention, entry),
+        getQuote: () => previewMention(mention, entry, MAX_QUOTE_LENGTH),
       });
   }
   return [...messages.values()].sort((a, b) => a.sequence - b.sequence);
@@ -52,7 +57,7 @@ export function describeMessage(message: UnreadMessage, otherCount: number): str
   const others = otherCount === 0 ? '' : ` (and ${otherCount} more)`;
   const heading = `${getWriter(message)} ${action} "${toPlainTitle(entry.title, MAX_TITLE_LENGTH)}"${others}`;
   const quote = message.getQuote();
-  return quote === undefined ? `${heading}.` : `${heading}: ${toSingleLine(quote, MAX_QUOTE_LENGTH)}`;
+  return quote === undefined ? `${heading}.` : `${heading}: ${quote}`;
 }
 
 export function summarizeMessages(messages: readonly UnreadMessage[]): string {

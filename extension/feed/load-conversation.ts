@@ -4,6 +4,7 @@ import { onHubError } from '../../core/base/errors';
 import { readConnection } from '../../core/client/state/connection-file';
 import type { PagePlace } from '../../core/documents/guides/guide';
 import type { EntryNotes } from '../../core/model/entry/notes';
+import type { TextLinks } from '../../core/reading/page/links';
 import type { ReceivedView } from '../../core/reading/view/entry-view';
 import { renderConversation } from './conversation-html';
 import type { ReadingProject } from './entry-reader';
@@ -25,9 +26,9 @@ export async function loadConversation(
   reader: ReadingProject,
   entry: ReceivedView,
   place: ConversationPlace | undefined,
-): Promise<{ readonly notes: EntryNotes; readonly html: string }> {
+): Promise<{ readonly notes: EntryNotes; readonly render: (links?: TextLinks) => string }> {
   const limit = place?.showsAllNotes === true ? Infinity : undefined;
   const notes = await reader.openCatalog().loadConversation(entry, limit);
   const client = await readClientName(reader);
-  return { notes, html: renderConversation(notes, { source: reader.id, entry }, client) };
+  return { notes, render: (links) => renderConversation(notes, { source: reader.id, entry }, client, links) };
 }

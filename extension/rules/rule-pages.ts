@@ -190,7 +190,7 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
     const day = new Date(receivedAt).toLocaleDateString('en-US', { dateStyle: 'medium' });
     const source = `Hub project ${origin}, shared by ${formatAuthor(getPersonName(client))} on ${day}`;
     const warnings = getWarnings({ held, flag, replaced_for }).map(({ text }) => text);
-    const { html: conversation } = await loadConversation(project, history.entry, getPlace(uri));
+    const conversation = (await loadConversation(project, history.entry, getPlace(uri))).render();
     return { root: project.id, reference: { content, origin, source }, warnings, conversation, fallback: content };
   }
 }

@@ -2,10 +2,11 @@
 
 import path from 'node:path';
 import * as vscode from 'vscode';
+import { COLOR_CODES_NOTICE } from '../../core/base/color-codes';
 import { type NewEntry, requireAddedEntry } from '../../core/client/operations/change';
 import { describeConflict } from '../../core/client/project/local-entries';
 import { isMainFile } from '../../core/client/project/project-directory';
-import { COLOR_CODES_NOTICE, losesColorCodes } from '../../core/model/context-files/entry-input';
+import { losesColorCodes } from '../../core/model/context-files/entry-input';
 import type { ContextEntry } from '../../core/model/context-files/model';
 import { parseContext } from '../../core/model/context-files/parse';
 import type { EntryType, StoredEntry } from '../../core/model/entry/entry';

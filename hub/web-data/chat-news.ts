@@ -3,11 +3,11 @@
  * each entry's lifecycle before and after that stretch, so a chat agrees with the feed about stages and imports.
  */
 
-import { scanArrivals } from '../../core/machine/cache-db/feed-queries';
+import { scanArrivals, scanMentioningImports } from '../../core/machine/cache-db/feed-queries';
 import { IN_LIST } from '../../core/machine/cache-db/reply-table';
 import { CachedVersions } from '../../core/machine/cache-db/version-source';
 import type { Sqlite } from '../../core/machine/database/sqlite';
-import { isBacklog, isResent } from '../../core/model/entry/backlog';
+import { asksMentionedUsers, isBacklog, isResent } from '../../core/model/entry/backlog';
 import { ENTRY_TYPES, type EntryName, getPersonName, getTitle } from '../../core/model/entry/entry';
 import { getEntryKind } from '../../core/model/entry/entry-kind';
 import { formatEntryName, formatKindAndName } from '../../core/model/entry/entry-name';
@@ -119,6 +119,22 @@ class ChatNewsScan {
       for (const predecessor of lifecycles.listPredecessors(entry)) entries.add(predecessor);
     }
     return [...entries].filter((entry) => !this.isWithdrawn(entry)).flatMap((entry) => this.describeChanges(entry));
+  }
+
+  /** Lists the mentions that reach their users although their entries aren't news. */
+  listImportedMentions(): ChatNews[] {
+    const { lifecycles } = this.getSource(this.range.upToSequence);
+    const news: ChatNews[] = [];
+    for (const version of scanMentioningImports(this.sql, this.range)) {
+      if (!canRead(this.reader, version) || isResent(version)) continue;
+      if (!asksMentionedUsers(version, Date.parse(version.received_at))) continue;
+      const entry = lifecycles.find(version);
+      if (entry === undefined || this.isWithdrawn(entry)) continue;
+      const { sequence, client } = version;
+      const mentions = this.selectMentions(sequence);
+      news.push({ action: 'mention', sequence, client, entry: toPostedEntry(entry), mentions, involved: [] });
+    }
+    return news;
   }
 
   listNoteNews(): ChatNews[] {
@@ -255,5 +271,6 @@ class ChatNewsScan {
 /** @returns the news in the log's order */
 export function selectChatNews(sql: Sqlite, reader: ReadFilter, range: LogRange, nowMs: number): ChatNews[] {
   const scan = new ChatNewsScan(sql, reader, range, nowMs);
-  return [...scan.listEntryNews(), ...scan.listNoteNews()].sort((a, b) => a.sequence - b.sequence);
+  const news = [...scan.listEntryNews(), ...scan.listImportedMentions(), ...scan.listNoteNews()];
+  return news.sort((a, b) => a.sequence - b.sequence);
 }

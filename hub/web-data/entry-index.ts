@@ -17,7 +17,7 @@ import {
 import { selectSyncProgress, EntryCache } from '../../core/machine/cache-db/entry-cache';
 import { EntryReader } from '../../core/machine/cache-db/entry-reader';
 import { addFoundCandidates } from '../../core/machine/cache-db/found-candidates';
-import { describeEntryText } from '../../core/machine/cache-db/path-targets';
+import { describeEntryText, type LinkingEntry } from '../../core/machine/cache-db/path-targets';
 import { selectSearchCandidates } from '../../core/machine/cache-db/queries';
 import { selectReferencedRecords } from '../../core/machine/cache-db/record-queries';
 import { ReplySearch } from '../../core/machine/cache-db/reply-search';
@@ -414,7 +414,7 @@ export class EntryIndex {
   }
 
   /** Resolves an entry's links again, now that its project's guides are known. */
-  entryLinks(entry: StoredEntry, pages: ProjectPages, reader: IndexReader): Promise<Omit<TextTargets, 'citations'>> {
+  entryLinks(entry: LinkingEntry, pages: ProjectPages, reader: IndexReader): Promise<Omit<TextTargets, 'citations'>> {
     return this.read((sql) => listLinks(createReaderView(sql, reader), describeEntryText(entry), pages));
   }
 
@@ -612,6 +612,7 @@ export class EntryIndex {
     const originalFields = parseEntryFields(escapeInvisible(content)).fields;
     const { status, fields } = parseEntryFields(escapeInvisible(addReferenceTitles(sql, entry, reader)));
     const link = toEntryLink(entry);
+    const conversation = view.entries.loadConversation(version, noteLimit);
 
     return {
       ...link,
@@ -630,7 +631,7 @@ export class EntryIndex {
           ? { ...field, parts: toLinkedParts(sql, originalField, origin, reader) }
           : field;
       }),
-      ...buildTextDetails(view, entry),
+      ...buildTextDetails(view, entry, conversation.notes),
       warnings: toWarningRows(sql, entry, reader),
       last: selectSyncProgress(sql)?.cursor?.sequence ?? sequence,
       standing: toReleasedText(entry).standing,
@@ -639,7 +640,7 @@ export class EntryIndex {
       authors: entry.authors?.map((name) => toSingleLine(name)),
       proposed_text: entry.draft && entry.proposed && escapeInvisible(entry.proposed.content),
       history: toPageHistory(view.entries.listChanges(version), version.type),
-      ...toPageNotes(view.entries.loadConversation(version, noteLimit)),
+      ...toPageNotes(conversation),
       chain: listChainRows(view.entries, version),
       flags: isHidden ? ['hidden', ...flags] : flags,
       replaces: supersedes === undefined ? undefined : selectLinks(`id = ? and ${READABLE_CONDITION}`, supersedes)[0],

@@ -5,12 +5,12 @@ import { selectForYou } from '../../core/machine/cache-db/for-you';
 import type { Sqlite } from '../../core/machine/database/sqlite';
 import { getOldestMentionTime, isDone, type MentionId } from '../../core/model/entry/done-mentions';
 import { entryKey, getPersonName } from '../../core/model/entry/entry';
-import { describeNote, isNoteBy, type ReplyText } from '../../core/model/entry/notes';
-import { toSafeName, toSingleLine } from '../../core/model/entry/untrusted-text';
-import { toPlainText } from '../../core/model/fields/plain';
-import { type Mention, quoteMention, type Recipient } from '../../core/model/lifecycle/audience';
+import { describeNote, isNoteBy } from '../../core/model/entry/notes';
+import { toSafeName } from '../../core/model/entry/untrusted-text';
+import type { Mention, Recipient } from '../../core/model/lifecycle/audience';
 import type { ForYouList, ForYouRow } from '../../core/model/protocol/web-api';
 import type { ReceivedView } from '../../core/reading/view/entry-view';
+import { previewMention, previewNote } from '../../core/reading/view/previews';
 import { toEntryLink } from './index-queries';
 
 const MAX_ENTRIES = 50;
@@ -18,17 +18,18 @@ const MAX_QUOTE_LENGTH = 300;
 /** How many of an entry's mentions and notes one Done covers. It must fit in a request. */
 const MAX_DONE_ITEMS = 100;
 
-interface Item extends MentionId, ReplyText {
+interface Item extends MentionId {
   readonly entry: ReceivedView;
   readonly isMention: boolean;
   readonly summary: string;
+  readonly getQuote: () => string;
 }
 
 function toMentionItem(entry: ReceivedView, mention: Mention): Item {
-  const { sequence, at, client, note } = mention;
+  const { sequence, at, client } = mention;
   const summary = `${toSafeName(getPersonName(client)) || 'Someone'} mentioned you`;
-  const { text, format } = note ?? { text: quoteMention(mention, entry) ?? '', format: 'markdown' };
-  return { entry, sequence, at, isMention: true, summary, text, format };
+  const getQuote = (): string => previewMention(mention, entry, MAX_QUOTE_LENGTH) ?? '';
+  return { entry, sequence, at, isMention: true, summary, getQuote };
 }
 
 const toIds = (items: readonly Item[]): MentionId[] =>
@@ -37,14 +38,14 @@ const toIds = (items: readonly Item[]): MentionId[] =>
 /** @param items an entry's, oldest first. A question is quoted even if other replies have followed it. */
 function toRow(key: string, items: readonly Item[], newest: Item): ForYouRow {
   const mentions = items.filter(({ isMention }) => isMention);
-  const { entry, summary, text, format } = mentions.at(-1) ?? newest;
+  const { entry, summary, getQuote } = mentions.at(-1) ?? newest;
   return {
     key,
     entry: toEntryLink(entry),
     origin: entry.origin,
     at: newest.at,
     summary,
-    quote: toSingleLine(format === 'markdown' ? toPlainText(text) : text, MAX_QUOTE_LENGTH),
+    quote: getQuote(),
     mentions: toIds(mentions),
     notes: toIds(items.filter(({ isMention }) => !isMention)),
   };
@@ -72,7 +73,12 @@ export function listForYouRows(
     ...answers.map((answer) => ({ ...answer, kind: 'unflagged' as const, text: answer.note })),
   ];
   const allItems: Item[] = [
-    ...notes.map((note) => ({ ...note, isMention: false, summary: describeNote(note) })),
+    ...notes.map((note) => ({
+      ...note,
+      isMention: false,
+      summary: describeNote(note),
+      getQuote: () => previewNote(note, MAX_QUOTE_LENGTH),
+    })),
     ...mentioned.flatMap(({ entry, mentions }) => mentions.map((mention) => toMentionItem(entry, mention))),
   ].sort((a, b) => a.sequence - b.sequence);
 

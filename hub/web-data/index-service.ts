@@ -292,7 +292,15 @@ export class IndexService {
     // The entry is still shown if the guides can't be listed. Its links then lead to the code host.
     const pages = await readable.list(detail.origin).catch(onHubError(() => undefined));
     if (pages === undefined) return detail;
-    return { ...detail, ...(await this.worker.call('entryLinks', entry, pages, this.toIndexReader(reader))) };
+    return {
+      ...detail,
+      ...(await this.worker.call(
+        'entryLinks',
+        { ...entry, notes: detail.conversation },
+        pages,
+        this.toIndexReader(reader),
+      )),
+    };
   }
 
   private async readEntry(sequence: number, reader: WebReader): Promise<StoredEntry | undefined> {

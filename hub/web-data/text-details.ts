@@ -7,6 +7,7 @@ import { toFolderTitle } from '../../core/documents/guides/guide-folders';
 import type { EntryReader } from '../../core/machine/cache-db/entry-reader';
 import {
   describeEntryText,
+  type LinkingEntry,
   describeGuideText,
   type LinkingText,
   resolvePathTargets,
@@ -157,11 +158,12 @@ export function listLinks(
 export function buildTextDetails(
   view: Reader,
   entry: StoredEntry,
+  notes: LinkingEntry['notes'],
 ): TextTargets & Pick<EntryDetail, 'front_matter' | 'record_hash'> {
   const { id, origin, content } = entry;
   const { document, label } = parseRecordContent(content) ?? {};
   return {
-    ...listLinks(view, describeEntryText(entry)),
+    ...listLinks(view, describeEntryText({ ...entry, notes })),
     citations: listCitations(view, { id, origin, label, path: getSourcePath(content) ?? '' }, document ?? content),
     front_matter: splitDocument(escapeInvisible(document ?? '')).frontMatter || undefined,
     record_hash: hashEntryPage(entry.type, content),

@@ -25,8 +25,11 @@ export function FieldText({ text, source }: TextProps): JSX.Element {
   return <>{printPage(buildPage({ form: 'value', text, context }, createTextLinks(source)).body, source.page)}</>;
 }
 
-export function ReplyMarkdown({ text }: { readonly text: string }): JSX.Element {
-  const tree = useMemo(() => buildNoteText({ text, format: 'markdown' }), [text]);
+export function ReplyMarkdown({ text, source }: TextProps): JSX.Element {
+  const tree = useMemo(
+    () => buildNoteText({ text, format: 'markdown' }, createTextLinks(source)),
+    [text, source.paths],
+  );
   return <>{printPage(tree, location.pathname)}</>;
 }
 

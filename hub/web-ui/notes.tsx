@@ -8,17 +8,18 @@ import { formatLongDate, Icon } from './components';
 import { useTextModule } from './entry-body';
 import { EraseButton, Reply } from './reply';
 import * as state from './state';
+import type { PageText } from './text-links';
 
 /** A note's time and number. An operator needs the number to erase the note. */
 function NoteDetails({ at, sequence }: EntryDetail['notes'][number]): JSX.Element {
   return <span class="note-details">{at === '' ? '' : ` · ${formatLongDate(at)} · note ${sequence}`}</span>;
 }
 
-function NoteText({ text, format }: EntryDetail['notes'][number]): JSX.Element {
+function NoteText({ text, format, source }: EntryDetail['notes'][number] & { readonly source: PageText }): JSX.Element {
   const Markdown = useTextModule()?.ReplyMarkdown;
   return (
     <div class="text note-text" dir="auto">
-      {format === 'markdown' && Markdown !== undefined ? <Markdown text={text} /> : <p>{text}</p>}
+      {format === 'markdown' && Markdown !== undefined ? <Markdown text={text} source={source} /> : <p>{text}</p>}
     </div>
   );
 }
@@ -46,7 +47,8 @@ export function OpenFlags({ entry }: { readonly entry: EntryDetail }): JSX.Eleme
 }
 
 export function Conversation({ entry }: { readonly entry: EntryDetail }): JSX.Element {
-  const { conversation, omitted_from_conversation: omitted } = state.entryWithAllNotes.value ?? entry;
+  const source = { ...(state.entryWithAllNotes.value ?? entry), page: state.entryPage(entry.sequence) };
+  const { conversation, omitted_from_conversation: omitted } = source;
   const hasReplies = conversation.some(({ kind }) => kind === 'reply');
   // The open flags are above the title already. Among replies, they are repeated, because a reply may refer to them.
   const notes = hasReplies ? conversation : conversation.filter(({ open }) => !open);
@@ -69,7 +71,7 @@ export function Conversation({ entry }: { readonly entry: EntryDetail }): JSX.El
               <NoteDetails {...note} />
               <EraseButton note={note} />
             </p>
-            {note.text === '' ? null : <NoteText {...note} />}
+            {note.text === '' ? null : <NoteText {...note} source={source} />}
           </li>
         ))}
       </ol>

@@ -25,6 +25,7 @@ import type { EntryInput } from '../../core/model/context-files/model';
 import { nestInput } from '../../core/model/context-files/nest-body';
 import { parseContext } from '../../core/model/context-files/parse';
 import { checkContent, type EntryType, normalizeContent, getTitle } from '../../core/model/entry/entry';
+import { listQuestionWords } from '../../core/model/entry/mentions';
 import { renderUntrustedEntry, toSingleLine } from '../../core/model/entry/untrusted-text';
 import { buildVersionChains } from '../../core/model/entry/version-chains';
 import { findSecret } from '../../core/model/protocol/secret-scanner';
@@ -40,6 +41,7 @@ import {
   extractTopic,
 } from '../../core/reading/search/search';
 import { findBestLine } from '../../core/reading/search/snippet';
+import { listPreviewLines, previewMention } from '../../core/reading/view/previews';
 import { insertEntry } from '../support/insert-entry';
 import { scaled } from '../support/scale';
 import { WORST_TEXTS } from '../support/worst-case-texts';
@@ -118,6 +120,12 @@ const FUNCTIONS: Readonly<Record<string, (text: string) => unknown>> = {
     renderUntrustedEntry({ ...entryOf(text), ...SENDER, timestamp: '2026-01-01T00:00:00Z' }),
   'a title of others': toSingleLine,
   'showing a reply': (text) => buildNoteText({ text: text.slice(0, text.length / 4), format: 'markdown' }),
+  'previewing a mention': (text) => {
+    const content = `A\n\n${text.slice(0, text.length / 4)} @ada`;
+    listQuestionWords(content, ['ada']);
+    listPreviewLines({ text: content, format: 'markdown' });
+    previewMention({ sequence: 1, at: '', name: 'ada', client: '' }, { content });
+  },
   'the packet for an agent': packetOf,
   'a search': searchFor,
   'a question': parseQuery,

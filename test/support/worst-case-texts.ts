@@ -35,6 +35,7 @@ export const WORST_TEXTS: Readonly<Record<string, SizedText>> = {
   'attributes of a tag without an end': run(' b="c"', '<a', ' <'),
   'punctuation as a value': run('.', '## [2026-01-01] a\n\n**Context**: a'),
   'names of fields without an end': run('**a'),
+  'quotations between paragraphs': run('> @a\n\n@a\n\n'),
   'list marks': run('* '),
   'blank lines of a list as deep as it gets': run('\n', '- '.repeat(100)),
   headings: run('# x\n'),

@@ -41,7 +41,7 @@ const RULES: readonly Rule[] = [
     packages: /^(yaml|get-east-asian-width|csv-parse\/sync|node:(path|querystring|util))$/,
     forbidden: IMPURE,
   },
-  { folder: 'core/model/context-files', packages: /^(yaml|smol-toml|zod|node:util)$/, forbidden: IMPURE },
+  { folder: 'core/model/context-files', packages: /^(yaml|smol-toml|zod)$/, forbidden: IMPURE },
   {
     folder: 'core/integrations/import',
     packages: /^(yaml|csv-parse\/sync|node:(path|querystring|util))$/,
@@ -52,7 +52,7 @@ const RULES: readonly Rule[] = [
   { folder: 'core/reading/lexer', packages: /^marked$/, forbidden: IMPURE },
   { folder: 'core/reading/page', packages: /^(marked|github-slugger)$/, forbidden: IMPURE },
   { folder: 'core/model/entry', packages: /^(zod|marked|character-entities)$/, forbidden: IMPURE },
-  { folder: 'core/base', packages: /^(zod|diff|yaml|node:zlib)$/, forbidden: IMPURE },
+  { folder: 'core/base', packages: /^(zod|diff|yaml|node:zlib|node:util)$/, forbidden: IMPURE },
   { folder: 'core', packages: /^(zod|node:zlib)$/, forbidden: IMPURE },
   { folder: 'hub/web-ui', packages: /^(preact|preact\/hooks|@preact\/signals|marked)$/ },
   { folder: 'hub/cluster/raft', packages: /^$/, forbidden: IMPURE, alone: true },

@@ -6,6 +6,7 @@
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import type { Command } from 'commander';
+import { hasColorCodes } from '../../../core/base/color-codes';
 import { ERROR_CODE_INFO, HubError } from '../../../core/base/errors';
 import { MAX_BATCH_ENTRIES, REQUEST_TIMEOUT_MS } from '../../../core/base/limits';
 import type { ProgramIo } from '../../../core/base/program-io';
@@ -28,7 +29,6 @@ import { PROJECT_FILE } from '../../../core/machine/git/project-settings';
 import { parseIdentifier } from '../../../core/machine/lookup/find-entry';
 import { showProgress } from '../../../core/machine/terminal/process-io';
 import { createPrompter, type InputFlags } from '../../../core/machine/terminal/prompts';
-import { hasColorCodes } from '../../../core/model/context-files/entry-input';
 import {
   parseEntryLines,
   isEntryId,

@@ -10,6 +10,7 @@ import { type GuideView, NO_PAGES, type ProjectPages } from '../../documents/gui
 import { selectVersion } from '../../machine/cache-db/feed-queries';
 import {
   describeEntryText,
+  type LinkingEntry,
   describeGuideText,
   type LinkingText,
   mayLinkToPage,
@@ -117,7 +118,7 @@ async function resolveTargets(
  */
 export async function loadPathTargets(
   viewer: PathReader,
-  entry: Pick<StoredEntry, 'origin' | 'id' | 'content'>,
+  entry: Omit<LinkingEntry, 'meta'> & Pick<StoredEntry, 'id'>,
   entryFile?: string,
   loadPages?: () => Promise<ProjectPages>,
 ): Promise<LocalPathTargets> {

@@ -15,7 +15,7 @@ import type { MetadataFields } from '../../model/context-files/metadata-fields';
 import type { EntryInput, TaskState } from '../../model/context-files/model';
 import type { LeftOutSections } from '../../model/context-files/section-notes';
 import type { Correction, PartEdit } from '../../model/context-files/update-entry';
-import { hasBacklogMark, looksImported } from '../../model/entry/backlog';
+import { asksMentionedUsers } from '../../model/entry/backlog';
 import type { EntryType, PublishedEntry } from '../../model/entry/entry';
 import type { EntryKind } from '../../model/entry/entry-kind';
 import { formatEntryName } from '../../model/entry/entry-name';
@@ -335,8 +335,7 @@ export function listSharedTexts({ steps }: Pick<ChangeResult, 'steps'>): Mention
   const texts: MentioningText[] = [];
   for (const { version, outcome, contents } of steps) {
     if (version === undefined || outcome?.kind !== 'shared' || outcome.duplicate) continue;
-    // Imported entries are old, so their mentions notify nobody.
-    if (hasBacklogMark(version) || looksImported(version, Date.now())) continue;
+    if (!asksMentionedUsers(version, Date.now())) continue;
     if (contents === undefined && getDeclaredStage(version) !== 'obsolete')
       texts.push({ content: version.content, type: version.type });
   }

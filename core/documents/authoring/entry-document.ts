@@ -4,11 +4,12 @@
  */
 
 import { findFencedCode, splitFence } from '../../base/code-fence';
+import { removeColorCodes } from '../../base/color-codes';
 import { HubError } from '../../base/errors';
 import { overrideBodyFields, readBodyFields, removeEmptyFields } from '../../model/context-files/body-fields';
 import { renderIdComment } from '../../model/context-files/comments';
 import { hasBracketedDate, removeHeadingDate } from '../../model/context-files/entry-headings';
-import { cleanText, removeColorCodes } from '../../model/context-files/entry-input';
+import { cleanText } from '../../model/context-files/entry-input';
 import { toLf } from '../../model/context-files/fields';
 import type { EntryInput } from '../../model/context-files/model';
 import { nestBody } from '../../model/context-files/nest-body';

@@ -6,6 +6,7 @@
 
 import { entryKey, type EntryType, type StoredEntry } from '../../model/entry/entry';
 import type { Sqlite } from '../database/sqlite';
+import { BACKLOG_CONDITION } from './feed-conditions';
 import { CLAIM_CONDITION, fromIndex } from './partial-indexes';
 import { type CachedEntry, CACHED_ENTRY_COLUMNS, selectRows, selectSequences, toCachedEntry } from './queries';
 import { parseStoredEntry } from './stored-line';
@@ -49,6 +50,17 @@ export function* scanArrivalPages(sql: Sqlite, range: FeedRange): Generator<read
 /** Like {@link scanArrivalPages}, but yields each version with its text. */
 export function* scanArrivals(sql: Sqlite, range: FeedRange): Generator<CachedEntry> {
   for (const page of scanArrivalPages(sql, range)) yield* selectRows(sql, page);
+}
+
+/** Yields the imported versions in a range that have a mention. */
+export function* scanMentioningImports(
+  sql: Sqlite,
+  { afterSequence, upToSequence }: Pick<FeedRange, 'afterSequence' | 'upToSequence'>,
+): Generator<StoredEntry> {
+  const mentioning = 'select sequence from mentions where sequence > ? and sequence <= ?';
+  const source = `from entries where sequence in (${mentioning}) and ${BACKLOG_CONDITION}`;
+  for (const sequence of selectSequences(sql, source, afterSequence, upToSequence))
+    for (const { entry } of selectRows(sql, [sequence])) yield entry;
 }
 
 export function countVersionsUpTo(sql: Sqlite, sequence: number): number {

@@ -207,7 +207,7 @@ class ForYouScan {
     const flagNotes = this.entries.listNotes(versions[0]);
     const mentions: Mention[] = [];
 
-    const textMention = findTextMention(this.entries.shared.lifecycles.describe(versions), names);
+    const textMention = findTextMention(this.entries.shared.lifecycles.describe(versions), names, recipient.names);
     if (textMention !== undefined && textMention.at >= this.oldestTime) mentions.push(textMention);
 
     const replies = this.replyQueries.listAt(versions, (sequence) => names.has(sequence));

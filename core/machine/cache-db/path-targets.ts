@@ -18,6 +18,7 @@ import {
 import { splitHref } from '../../model/context-files/site-links';
 import type { StoredEntry } from '../../model/entry/entry';
 import { parseFileVia } from '../../model/entry/file-via';
+import type { ReplyText } from '../../model/entry/notes';
 import { SOURCE_MARKER, STATUS_MARKER } from '../../model/fields/markers';
 import { getSourcePath } from '../../model/fields/parse';
 import { parseRecordContent } from '../../model/fields/record-content';
@@ -49,13 +50,19 @@ export interface LinkingText {
   readonly filesUrl?: string | undefined;
 }
 
+export interface LinkingEntry extends Pick<StoredEntry, 'origin' | 'content' | 'meta'> {
+  /** The notes that are shown with it. */
+  readonly notes?: readonly ReplyText[] | undefined;
+}
+
 /** @param localLinkFolder see `findLinkFolder`, for a text that the reader has in a file */
 export function describeEntryText(
-  { origin, content, meta }: Pick<StoredEntry, 'origin' | 'content' | 'meta'>,
+  { origin, content, meta, notes = [] }: LinkingEntry,
   localLinkFolder?: string,
 ): LinkingText {
   const { filesUrl, linkFolder = localLinkFolder } = parseFileVia(meta?.via) ?? {};
-  const paths = findLinkedPaths(content, linkFolder);
+  const replies = notes.filter(({ format }) => format === 'markdown').map(({ text }) => text);
+  const paths = findLinkedPaths(content, linkFolder, replies);
   return { origin, source: getSourcePath(content), paths, page: parseRecordContent(content), filesUrl };
 }
 

@@ -5,8 +5,8 @@
  * text" is an input whose fields are still in its body, as when it comes from a file.
  */
 
-import { stripVTControlCharacters } from 'node:util';
 import { findLineSpans, scanBlocks } from '../../base/blocks';
+import { hasColorCodes, removeColorCodes } from '../../base/color-codes';
 import { HubError } from '../../base/errors';
 import { MAX_ID_LENGTH } from '../../base/limits';
 import { type EntryType, isEntryId, normalizeContent } from '../entry/entry';
@@ -32,17 +32,6 @@ import { separateTags } from './tags';
  * terminal output.
  */
 const CONTROL_CHARACTERS = /[\u0000-\u0008\u000B\u000C\u000E-\u001F\u007F-\u009F\u2028\u2029]/g;
-
-/** Matches a terminal's color code. `stripVTControlCharacters` misses the form with colons, such as `38:5:196`. */
-const COLOR_CODE = /\u001B\[[\d:;]*m/g;
-
-export const hasColorCodes = (text: string): boolean => text.includes('\u001B');
-
-/** Removes whole codes. Removing only the escape character would leave the rest, such as `[31m`, in the text. */
-export const removeColorCodes = (text: string): string =>
-  hasColorCodes(text) ? stripVTControlCharacters(text.replaceAll(COLOR_CODE, '')) : text;
-
-export const COLOR_CODES_NOTICE = 'Color codes were removed from the text.';
 
 interface GivenText extends Pick<EntryInput, 'title' | 'body'> {
   readonly fields?: EntryInput['fields'] | undefined;

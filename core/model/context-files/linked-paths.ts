@@ -142,9 +142,14 @@ class PathCollector {
 /**
  * Finds all the files that an entry points to.
  * @param linkFolder see {@link findLinkFolder}
+ * @param replies the texts of its replies, whose links start from the same folder
  * @returns the paths by how the text names them: a word, the text of a code span, or a link's destination
  */
-export function findLinkedPaths(content: string, linkFolder?: string): ReadonlyMap<string, LinkedPath> {
+export function findLinkedPaths(
+  content: string,
+  linkFolder?: string,
+  replies: readonly string[] = [],
+): ReadonlyMap<string, LinkedPath> {
   const collector = new PathCollector();
   const source = getSourcePath(content) ?? '';
   const record = parseRecordContent(content);
@@ -157,7 +162,8 @@ export function findLinkedPaths(content: string, linkFolder?: string): ReadonlyM
   // People also separate paths with spaces alone.
   for (const item of listAboutItems(record === undefined ? text : content))
     for (const part of /\.\w+ /.test(item) ? item.split(' ') : [item]) collector.add(part);
-  collector.addMarkdown(text, record === undefined ? linkFolder : getFolderPrefix(source));
+  const folder = record === undefined ? linkFolder : getFolderPrefix(source);
+  for (const markdown of [text, ...replies]) collector.addMarkdown(markdown, folder);
   return collector.paths;
 }
 

@@ -1,10 +1,10 @@
 /** Changes parts of an entry in its file's text, and preserves all other text. */
 
+import { removeColorCodes } from '../../base/color-codes';
 import { HubError } from '../../base/errors';
 import type { Span } from '../fields/fields';
 import { type ParsedText, parseText } from './add-inputs';
 import { findHiddenTextProblems } from './diagnose';
-import { removeColorCodes } from './entry-input';
 import { applySplice, applySplices, closeEntry, detectLineEnding, setTaskState } from './insert';
 import { getBodyIndent, type MetadataFields, setMetadataFields } from './metadata-fields';
 import type { ContextEntry, TaskState } from './model';

@@ -5,7 +5,9 @@
  */
 
 import { DAY_MS } from '../../base/units';
+import { parseRecordContent } from '../fields/record-content';
 import type { EntryMeta, PublishedEntry } from './entry';
+import { isRepositoryClient } from './untrusted-text';
 
 export const BACKLOG_TOOL_SUFFIX = '-backlog';
 export const NEWS_TOOL_SUFFIX = '-news';
@@ -63,3 +65,17 @@ export function looksImported(version: SentVersion, arrivalMs: number): boolean 
 /** Whether the arrival of a version isn't news. `BACKLOG_CONDITION` is the same test in SQL. */
 export const isBacklog = (version: SentVersion): boolean =>
   hasBacklogMark(version) || looksImported(version, Date.parse(version.received_at ?? ''));
+
+/**
+ * Whether the mentions in a version reach their users. An import's are old, except in a recent ADR that a user shares.
+ * A mirror's first pass is nobody's question, and an imported copy without a date has the day of its import.
+ */
+export function asksMentionedUsers(
+  version: SentVersion & { readonly content: string; readonly client?: string | undefined },
+  arrivalMs: number,
+): boolean {
+  if (!hasBacklogMark(version)) return !looksImported(version, arrivalMs);
+  if (version.supersedes !== undefined || isRepositoryClient(version.client ?? '')) return false;
+  const isRecent = arrivalMs - Date.parse(version.timestamp) <= BACKLOG_AGE_MS;
+  return isRecent && parseRecordContent(version.content) !== undefined;
+}

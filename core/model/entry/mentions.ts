@@ -1,11 +1,12 @@
 /** Finds `@ada` in the text of an entry or a reply. */
 
-import { findLineSpans, scanBlocks } from '../../base/blocks';
-import { blankFencedCode } from '../../base/code-fence';
+import { scanBlocks } from '../../base/blocks';
 import { lazy } from '../../base/lazy';
 import { findCodeSpans } from '../fields/code-spans';
 import { blankSpans, findLiteralText } from '../fields/literal-text';
-import { getRecordBody } from '../fields/record-content';
+import { parseEntryText } from '../fields/parse';
+import { getRecordBody, splitDocument } from '../fields/record-content';
+import { findQuotations } from './quotations';
 
 const NAME_SEPARATOR = /[._-]/;
 
@@ -52,45 +53,78 @@ const getMentionPattern = lazy(() => {
  */
 const ADDRESS = /(?:\b[a-z]{2,12}:\/\/|\bwww\.|\]\()[^\s)]*|(?<![\w@.-])[\w.-]{0,100}\/@\S*/g;
 
-function listProseBlocks(text: string): string[] {
-  const visibleText = blankSpans(text, findLiteralText(text).spans);
+/** Matches the line break before a table's row. */
+const ROW_START = /\n(?=[ \t]*\|)/;
+
+const getBody = (content: string): string => getRecordBody(content) ?? splitDocument(content).body;
+
+/**
+ * Lists the paragraphs, headings, list items and table rows that have an `@`, without their comments. Quotations are
+ * left out.
+ */
+function listParagraphs(text: string): string[] {
+  const ownText = blankSpans(blankSpans(text, findLiteralText(text).spans), findQuotations(text));
   return scanBlocks(text)
     .filter(({ kind }) => kind === 'paragraph' || kind === 'heading')
-    .map(({ start, end }) => visibleText.slice(start, end));
+    .flatMap(({ start, end }) => ownText.slice(start, end).split(ROW_START))
+    .filter(hasAtSign);
 }
 
-/** Lists the names that a text mentions outside code, comments, addresses and package names, in their folded form. */
+function listNamesIn(paragraph: string): string[] {
+  const prose = foldLetters(blankSpans(paragraph, findCodeSpans(paragraph))).replaceAll(ADDRESS, ' ');
+  return Array.from(prose.matchAll(getMentionPattern()), ([, name = '']) => name);
+}
+
+/**
+ * Lists the names that a text mentions outside code, comments, quotations, front matter, addresses and package names,
+ * in their folded form.
+ */
 export function listMentions(content: string): string[] {
   if (!hasAtSign(content)) return [];
-
-  const text = getRecordBody(content) ?? content;
-  const names = new Set<string>();
-  for (const block of new Set(listProseBlocks(text).filter(hasAtSign))) {
-    const prose = foldLetters(blankSpans(block, findCodeSpans(block))).replaceAll(ADDRESS, ' ');
-    for (const [, name = ''] of prose.matchAll(getMentionPattern())) names.add(name);
-  }
-  return [...names];
+  const paragraphs = new Set(listParagraphs(getBody(content)));
+  return [...new Set(paragraphs.values().flatMap(listNamesIn))];
 }
 
 /** @param names those that mean the user. See {@link listNamesOf}. */
 export const mentionsUser = (content: string, names: readonly string[]): boolean =>
   listMentions(content).some((name) => names.includes(name));
 
-/** Lists the paragraphs that may have a mention, in a form that rewrapping them doesn't change. */
-export const listMentioningParagraphs = (content: string): string[] =>
-  (getRecordBody(content) ?? content)
-    .split(/\n[ \t]*\n/)
-    .filter(hasAtSign)
-    .map((paragraph) => paragraph.replaceAll(/\s+/g, ' ').trim());
+const CHECKBOX = /^\[[ x-]\]/i;
+const getWordPattern = lazy(() => /[\p{L}\p{N}]+/gu);
 
-/** Finds the first line below an entry's title that mentions one of these names. */
-export function findMentionLine(content: string, names: readonly string[]): string | undefined {
-  const body = getRecordBody(content);
-  const text = blankFencedCode(body ?? content);
-  for (const [start, end] of findLineSpans(text)) {
-    const isTitle = start === 0 && body === undefined;
-    const line = text.slice(start, end);
-    if (!isTitle && mentionsUser(line, names)) return line;
+/**
+ * Lists the words of each paragraph that mentions one of these names. A checkbox and the entry's status aren't words
+ * of the question, even if they are in its paragraph.
+ */
+export function listQuestionWords(content: string, names: readonly string[]): ReadonlySet<string>[] {
+  if (!hasAtSign(content)) return [];
+  const text = getBody(content);
+  const statusSpans = parseEntryText(text)
+    .findAll('status')
+    .filter(({ value }) => !hasAtSign(value))
+    .map(({ span }) => span);
+  return listParagraphs(blankSpans(text, statusSpans))
+    .filter((paragraph) => listNamesIn(paragraph).some((name) => names.includes(name)))
+    .map((paragraph) => new Set(foldLetters(paragraph.replace(CHECKBOX, '')).match(getWordPattern())));
+}
+
+/** Finds the first paragraph of a note that mentions a name. */
+export const findMentioningParagraph = (text: string, name: string): string | undefined =>
+  listParagraphs(text)
+    .find((paragraph) => listNamesIn(paragraph).includes(name))
+    ?.trim();
+
+/** Finds the first paragraph below an entry's title that mentions a name. */
+export const findQuestion = (content: string, name: string): string | undefined =>
+  findMentioningParagraph(getRecordBody(content) ?? content.replace(/^.*/, ''), name);
+
+/** Matches an `@` and the rest of its word, which may be an address. */
+const AT_WORD = /(?<!\S)\S*?[@\uFF20\uFE6B]\S*/g;
+
+/** Finds the `@` with which a paragraph first mentions a name. */
+export function findMentionOffset(paragraph: string, name: string): number | undefined {
+  for (const { 0: word, index } of paragraph.matchAll(AT_WORD)) {
+    if (listNamesIn(word).includes(name)) return index + word.search(AT_SIGN);
   }
   return undefined;
 }

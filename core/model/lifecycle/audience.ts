@@ -1,8 +1,8 @@
 /** Decides who is told of a reply, and how long a mention waits for its user. */
 
-import { isBacklog } from '../entry/backlog';
+import { asksMentionedUsers } from '../entry/backlog';
 import { type DoneMentions, isDone, type MentionId } from '../entry/done-mentions';
-import { findMentionLine, listMentioningParagraphs } from '../entry/mentions';
+import { findQuestion, listQuestionWords } from '../entry/mentions';
 import { isNoteBy, type Note } from '../entry/notes';
 import { isRepositoryClient } from '../entry/untrusted-text';
 import type { Lifecycle, Version } from './lifecycle';
@@ -16,6 +16,8 @@ export interface Mention extends MentionId {
   readonly note?: Note;
   /** For a mention in the text, the entry's versions since then. A user who has read any of them has read it. */
   readonly versionIds?: readonly string[];
+  /** Those versions' positions. Done may be stored for any of them. */
+  readonly repeats?: readonly MentionId[];
   /** Set if it is in a change to the text that isn't in effect yet. */
   readonly proposedContent?: string;
 }
@@ -55,46 +57,55 @@ export function isReplyFor(reply: Note, involvement: Involvement, reader: Recipi
   return isOwner(involvement, reader) || reply.sequence > firstNoteSequence;
 }
 
-/** Finds the version that brought a text's mentions. One that only merges or finishes the entry doesn't ask again. */
-function findFirstAsking(versions: readonly Version[], text: Version): Version {
+const isAsking = (version: Version): boolean =>
+  version.received_at !== undefined && asksMentionedUsers(version, Date.parse(version.received_at));
+
+/** Finds the version that brought a text's questions to a user. Only new words in their paragraphs ask again. */
+function findFirstAsking(versions: readonly Version[], text: Version, userNames: readonly string[]): Version {
   if (versions.length === 1) return text;
-  const paragraphs = listMentioningParagraphs(text.content);
+  const questions = listQuestionWords(text.content, userNames);
   const hasThem = ({ content }: Version): boolean => {
-    const ownParagraphs = new Set(listMentioningParagraphs(content));
-    return paragraphs.every((paragraph) => ownParagraphs.has(paragraph));
+    const ownQuestions = listQuestionWords(content, userNames);
+    return questions.every((words) => ownQuestions.some((ownWords) => words.isSubsetOf(ownWords)));
   };
-  return versions.find((version) => version === text || (!isBacklog(version) && hasThem(version))) ?? text;
+  return versions.find((version) => version === text || (isAsking(version) && hasThem(version))) ?? text;
 }
 
 /**
  * Finds a user's mention in an entry's text, or in an open proposal to change that text.
  * @param names the name by which a version mentions the user, by the version's position in the log
  */
-export function findTextMention(lifecycle: Lifecycle, names: ReadonlyMap<number, string>): Mention | undefined {
+export function findTextMention(
+  lifecycle: Lifecycle,
+  names: ReadonlyMap<number, string>,
+  userNames: readonly string[],
+): Mention | undefined {
   const { versions, shown, news, fields } = lifecycle;
-  // An import asks nothing, and neither does a draft that was withdrawn or has expired.
-  if (news === undefined || fields.dormant === true) return undefined;
-  const proposal = versions.find(({ sequence }) => sequence === news.sequence && sequence > shown.sequence);
+  // A draft that was withdrawn or has expired asks nothing.
+  if (fields.dormant === true) return undefined;
+  const proposal = versions.find(({ sequence }) => sequence === news?.sequence && sequence > shown.sequence);
   const text = proposal !== undefined && names.has(proposal.sequence) ? proposal : shown;
   const name = names.get(text.sequence);
   if (name === undefined) return undefined;
 
-  const first = findFirstAsking(versions, text);
-  if (first.received_at === undefined || isBacklog(first)) return undefined;
+  const first = findFirstAsking(versions, text, userNames);
+  if (first.received_at === undefined || !isAsking(first)) return undefined;
+  const repeats = versions.filter(({ sequence }) => sequence >= first.sequence);
   return {
     sequence: first.sequence,
     at: first.received_at,
     name,
-    client: (first.sequence === news.sequence ? news.client : first.client) ?? '',
-    versionIds: versions.filter(({ sequence }) => sequence >= first.sequence).map(({ id }) => id),
+    client: (first.sequence === news?.sequence ? news.client : first.client) ?? '',
+    versionIds: repeats.map(({ id }) => id),
+    repeats: repeats.map(({ sequence, received_at = '' }) => ({ sequence, at: received_at })),
     ...(text === proposal && { proposedContent: text.content }),
   };
 }
 
-/** Returns a mention's whole note, or its line in the entry's text. A mention in the title has neither. */
+/** Returns a mention's whole note, or its paragraph in the entry's text. A mention in the title has neither. */
 export const quoteMention = (mention: Mention, entry: { readonly content: string }): string | undefined =>
-  mention.note?.text ?? findMentionLine(mention.proposedContent ?? entry.content, [mention.name]);
+  mention.note?.text ?? findQuestion(mention.proposedContent ?? entry.content, mention.name);
 
 /** @param lastNoteSequence the position of the user's last reply, flag or answer on the entry, or 0 */
 export const isMentionOpen = (mention: Mention, lastNoteSequence: number, { done }: Recipient): boolean =>
-  mention.sequence > lastNoteSequence && !isDone(mention, done);
+  mention.sequence > lastNoteSequence && !(mention.repeats ?? [mention]).some((id) => isDone(id, done));

@@ -1,5 +1,6 @@
 /** Checks a reply's text. The client does so before it sends one, and the hub before it stores one. */
 
+import { removeColorCodes } from '../../base/color-codes';
 import { HubError } from '../../base/errors';
 import { MAX_REPLY_LENGTH } from '../../base/limits';
 import { checkContent, normalizeContent } from '../entry/entry';
@@ -10,7 +11,7 @@ import { findSecret } from './secret-scanner';
  * @throws HubError `invalid` or `secret_found`
  */
 export function parseReplyText(input: string): string {
-  const content = normalizeContent(input);
+  const content = normalizeContent(removeColorCodes(input));
   // The first of several lines keeps its indentation, which may be that of code.
   const text = content.includes('\n') ? content : content.trim();
   if (text === '') throw new HubError('invalid', 'The reply is empty. Nothing was sent.');

@@ -27,6 +27,8 @@ export interface LinkTarget {
   readonly readImage?: () => PageImage;
 }
 
+export const withoutImage = ({ readImage: _readImage, ...target }: LinkTarget): LinkTarget => target;
+
 /** What a product can link to. */
 export interface TextLinks {
   /** By the text with which the page names each path. */

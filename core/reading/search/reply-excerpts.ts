@@ -2,6 +2,7 @@
 
 import { describeNote, getNoteDay, type Note } from '../../model/entry/notes';
 import { toSingleLine } from '../../model/entry/untrusted-text';
+import { previewNote, toOwnWords } from '../view/previews';
 import type { Hit, Match } from './rank';
 
 const MAX_QUOTE_LENGTH = 240;
@@ -22,7 +23,8 @@ function findMatchOffset(text: string, { phrases, weights, findTerms }: Match): 
 }
 
 /** Returns the part of a reply that has its match, as one escaped line. */
-export function quoteReply({ text }: Note, match: Match): string {
+export function quoteReply(reply: Note, match: Match): string {
+  const text = toOwnWords(reply);
   const offset = text.length > MAX_QUOTE_LENGTH ? findMatchOffset(text, match) : 0;
   if (offset < 2 * LEAD_LENGTH) return toSingleLine(text, MAX_QUOTE_LENGTH);
   const lead = text.slice(offset - LEAD_LENGTH, offset).replace(/^\S*\s*/, '');
@@ -42,5 +44,5 @@ export function listReplyLines({ match, newerReplies }: Hit<unknown>): string[] 
   const { count, newest } = newerReplies;
   const remark = count === 1 ? ', after this was written' : `, the last of ${count} newer replies`;
   if (newest.sequence === reply?.sequence) return [formatReply(reply, quoteReply(reply, match), remark)];
-  return [...matchLines, formatReply(newest, toSingleLine(newest.text, MAX_QUOTE_LENGTH), remark)];
+  return [...matchLines, formatReply(newest, previewNote(newest, MAX_QUOTE_LENGTH), remark)];
 }

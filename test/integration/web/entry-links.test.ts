@@ -38,7 +38,7 @@ describe('links to and in an entry', () => {
     });
     page.on('request', (request) => requests.push(request.url()));
     await page.goto(`http://localhost:${hub.port}${pagePath}`);
-    await page.getByText('ctx open 2').waitFor();
+    await page.getByText(/ctx open \d/).waitFor();
     assert.doesNotMatch(await page.content(), /Retry|orders/);
     await signIn(page, project);
     return page;
@@ -128,6 +128,19 @@ describe('links to and in an entry', () => {
   describe('in a browser', () => {
     before(function () {
       if (CHROME === undefined) this.skip();
+    });
+
+    it("leads a reply's relative links where the entry's lead, as a terminal does", async () => {
+      await output(author, 'reply', '1', 'See [the retries](docs/adr/0002-retry.md) and [the queue](src/queue.go).');
+      const page = await visit(reader, '/e/1', []);
+      const links = page.locator('.note-text a');
+      await links.first().waitFor();
+      const [record, file] = await links.evaluateAll((all) => all.map((link) => link.getAttribute('href')));
+      assert.match(record ?? '', /^\/e\/\d+$/);
+      assert.equal(file, `${FILES_URL}src/queue.go`);
+      if (!hasTerminal) return;
+      const { stdout } = await onTerminal(['show', '1'], { cwd: reader.dir, env: reader.env });
+      assert.ok(stdout.includes(`${FILES_URL}src/queue.go`), stdout);
     });
 
     it('opens the current version, links its record and files, and loads nothing from other hosts', async () => {

@@ -88,6 +88,23 @@ story("a reply's text", function () {
     }
   });
 
+  it("loses a terminal's color codes, with a notice", async () => {
+    assert.match((await pipe('It passes:\n\n\u001B[32mok\u001B[0m', '-')).stderr, /Color codes were removed/);
+    assert.equal((await readLastReply()).text, 'It passes:\n\nok');
+  });
+
+  it('is previewed by its own words in a search and a feed, and by its question if it is long', async () => {
+    const bob = await startProject(await joinTeam(hub, 'bob'), 'web');
+    await pipe(`> ${'The old key expires. '.repeat(20)}\n\n@bob, **walrus** first?`, '-');
+    for (const args of [['search', 'rotate', 'keys'], ['feed']]) {
+      const output = await bob.print(...args);
+      assert.match(output, /: @bob, walrus first\?$/m);
+      assert.doesNotMatch(output, /expires\. The old/);
+    }
+    await pipe(`${'A line.\n\n'.repeat(30)}@bob, and the heron?`, '-');
+    assert.match(await bob.print('feed'), /and the heron\?\n +The whole reply: ctx show 1\n/);
+  });
+
   it('may start with a dash, unless it looks like an option', async () => {
     for (const words of [
       ['-1, too early'],

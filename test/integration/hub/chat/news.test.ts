@@ -24,7 +24,7 @@ describe('the news in a chat', () => {
   let markerCount = 0;
 
   const share = (folder: Folder, type: string, id: string, title: string, ...flags: string[]) => {
-    const body = type === 'task' || flags.includes('-m') ? [] : ['-m', 'The walrus knows why.'];
+    const body = type === 'task' || flags.includes('-m') ? [] : ['-m', `The walrus knows why ${id} matters.`];
     return folder.print('add', type, title, '--id', id, ...body, ...flags, '--share');
   };
 
@@ -136,6 +136,22 @@ describe('the news in a chat', () => {
     ]);
   });
 
+  it("pings for a question in a new project's first ADRs, although they are an import", async () => {
+    const depot = await startProject(ada, 'depot');
+    fs.mkdirSync(path.join(depot.cwd, 'docs/adr'), { recursive: true });
+    const write = (name: string, title: string, text: string): void =>
+      fs.writeFileSync(
+        path.join(depot.cwd, 'docs/adr', name),
+        `# ${title}\n\n## Status\n\nProposed\n\n## Context\n\n${text}\n`,
+      );
+    write('0001-postgres.md', 'Use Postgres', '@bob, can you review it?');
+    write('0002-queue.md', 'Use a queue', 'Jobs overlap.');
+    const { stderr } = await depot.run('share', '--id', 'ADR-1', '--id', 'ADR-2');
+    assert.match(stderr, /Mentions bob/);
+    assert.match(await bob.print('feed'), /can you review it/);
+    assert.match((await readNews()).lines.join('\n'), /^.*Use Postgres · depot · mention by ada · for @U0BOB$/);
+  });
+
   it('brings a reply to the author, and the answer to who asked', async () => {
     await share(ada, 'decision', 'cache', 'Cache prices');
     await ada.print('reply', 'cache', 'A note to myself');
@@ -175,7 +191,7 @@ describe('the news in a chat', () => {
   it('has only the projects and types that the chat may read', async () => {
     const limited = await ChatStandIn.start();
     await addChat(hub, limited, 'limited', '--projects', 'Web', '--types', 'Decisions');
-    await share(ada, 'decision', 'other', 'Other project', '-m', 'For @bob.');
+    await share(ada, 'decision', 'other', 'Other project', '-m', 'Only for @bob.');
     await share(bob, 'learning', 'lesson', 'Other type', '-m', 'For @ada.');
     await bob.print('reply', 'shop/other', 'A reply from web');
     await share(bob, 'decision', 'within', 'Within limits');

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import {
   completeMention,
-  findMentionLine,
   findTypedMention,
   listMentions,
   listNamesOf,
@@ -26,7 +25,9 @@ const MENTIONS = [
   '@bob/@ada',
   '@ada/@bob',
   '- [ ] @ada: check it',
-  '> @ada wrote this',
+  '> Is it so?\n\n@ada knows',
+  '> [!NOTE]\n> First.\n>\n> @ada, check it',
+  '- 2 > 1, says @ada',
   '## For @ada',
   '| Owner | @ada |',
   '[@ada](https://example.org/people)',
@@ -63,6 +64,11 @@ const OTHER_TEXTS = [
   '    @ada',
   '<!-- @ada -->',
   '\\@ada',
+  '> @ada wrote this',
+  '> Is it so,\n@ada?',
+  '>> - [ ] @ada',
+  '- > ## For @ada',
+  '> [!NOTE]\n> First.\n\n> @ada wrote this',
 ];
 
 describe('a mention', () => {
@@ -101,11 +107,9 @@ describe('a mention', () => {
     assert.deepEqual(completeMention('di', ['carol-diaz', 'dina', 'nadia']), ['dina', 'carol-diaz']);
   });
 
-  it('is quoted as it was written, in an entry and in an ADR', () => {
-    const document = '---\nowner: "@ada"\n---\n# Sessions\n\n```\n@ada in code\n```\n\nIs that right, @ada?';
-    const summary = 'Ask @ada.';
-    assert.equal(findMentionLine(recordContent({ document, summary }), ['ada']), 'Is that right, @ada?');
-    assert.equal(findMentionLine('For @ada\n\nIs that right, @ada?', ['ada']), 'Is that right, @ada?');
+  it("isn't in the front matter of an ADR or a reply", () => {
+    const document = '---\nowner: "@ada"\n---\n# Sessions\n\nAsk @bob.';
+    for (const text of [document, recordContent({ document })]) assert.deepEqual(listMentions(text), ['bob']);
   });
 
   it('of a whole name is for that user alone', () => {
