@@ -2,7 +2,6 @@
 
 import assert from 'node:assert/strict';
 import type { Note } from '../../../../core/model/entry/notes';
-import { ANONYMOUS_READER } from '../../../../core/model/entry/read-mark';
 import type { ReceivedView } from '../../../../core/reading/view/entry-view';
 import { renderConversation } from '../../../../extension/feed/conversation-html';
 import { describeMessage, listUnreadMessages } from '../../../../extension/feed/for-you-notice';
@@ -31,7 +30,7 @@ describe('a reply in the editor', () => {
   it('is plain text without quotations in a notification', () => {
     const replies = [toReply('> Which?\n\n**This**:\n\n```sh\nmake rotate\n```')];
     const [message] = listUnreadMessages({
-      reader: ANONYMOUS_READER,
+      reader: { client: 'bob@desk', project: 'web', changedRules: [], followedProjects: [] },
       mark: { upTo: 0, beyond: [] },
       replied: [{ entry: ENTRY, replies }],
     });
