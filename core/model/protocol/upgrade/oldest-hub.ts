@@ -6,8 +6,8 @@
 import { HubError } from '../../../base/errors';
 import { isOlderVersion } from '../../../base/version-order';
 
-/** An earlier hub has no salt for IDs, publishes an edit of a hidden entry, and lets two repositories take one name. */
-const OLDEST_HUB_VERSION = '0.14.0';
+/** An earlier hub misses a status that follows another field on its line, and publishes erased text under a new title. */
+const OLDEST_HUB_VERSION = '0.15.0';
 
 const ADVICE = "Upgrade the hub and restart it, or ask the hub's operator to.";
 

@@ -25,7 +25,7 @@ describe('a session that cannot be opened', () => {
     await until('the socket is closed', () => hub.sessions === 0);
   });
 
-  for (const version of ['0.13.9', undefined])
+  for (const version of ['0.14.9', undefined])
     it(`is closed if the hub is too old, and reports ${version ?? 'no version'}`, async () => {
       hub.version = version;
       await assert.rejects(open(), { code: 'unsupported_version', subcode: 'hub_too_old' });
