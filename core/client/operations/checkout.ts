@@ -469,14 +469,14 @@ export class Checkout {
   }
 
   /**
-   * Stops a CI job that has another project's token. A dry run only says so.
+   * Stops a CI job that has another project's token, even if it has nothing to send. A dry run only says so.
    * @throws HubError `config`
    */
   async requireOwnToken(connection: Connection, isDryRun: boolean): Promise<void> {
     if (!isRepositoryClient(connection)) return;
-    const { options, askGit } = this.loaded;
-    const { findForeignCheckout } = await import('../setup/job-checkout');
-    const error = await findForeignCheckout(this.paths, connection, { ...options, askGit, isDryRun });
+    const { options, getFolder } = this.loaded;
+    const { connectAndCheck } = await import('../outbox/job-checkout');
+    const error = await connectAndCheck(getFolder(), connection, { signal: options.signal, isDryRun });
     if (error === undefined) return;
     if (!isDryRun) throw error;
     options.onNotice?.(error.message);

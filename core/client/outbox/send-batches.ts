@@ -8,6 +8,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { HubError, onHubError } from '../../base/errors';
 import { withLock } from '../../machine/files/file-lock';
 import type { PublishedEntry } from '../../model/entry/entry';
+import { isRepositoryClient } from '../../model/protocol/roles';
 import {
   type BatchOutcome,
   classifyFailure,
@@ -40,6 +41,15 @@ export interface BatchOptions {
   readonly onRateLimit?: (() => void) | undefined;
 }
 
+/** @returns the error with which a CI job must stop, if it has another project's token and something to send */
+async function findTokenError(session: HubSession, outbox: Outbox): Promise<HubError | undefined> {
+  const { identity } = session.hello;
+  if (identity.kind !== 'client' || !isRepositoryClient(identity)) return undefined;
+  if ((await outbox.count()) === 0) return undefined;
+  const { findForeignCheckout } = await import('./job-checkout');
+  return findForeignCheckout(session, outbox.folder, { project: identity.project, isDryRun: false });
+}
+
 /**
  * Sends batches until the outbox is empty or the hub stops accepting entries.
  * @returns the error that prevented the remaining entries from being sent, if any
@@ -49,6 +59,9 @@ export async function sendBatches(
   outbox: Outbox,
   { signal, onBatch, onRateLimit }: BatchOptions,
 ): Promise<HubError | undefined> {
+  const tokenError = await findTokenError(session, outbox).catch(onHubError((error) => error));
+  if (tokenError !== undefined) return tokenError;
+
   const lockOptions = { timeoutMs: LOCK_TIMEOUT_MS, signal, resourceName: 'sending the outbox' };
   let outdatedVersions = new OutdatedVersions(session, outbox);
   // If one entry makes a whole batch fail, a batch's worth of entries is sent one by one to find it.

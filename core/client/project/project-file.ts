@@ -20,6 +20,7 @@ import { findSnapshot } from '../../machine/git/snapshot';
 import { requireCheckedOut } from '../../machine/git/sparse-checkout';
 import { normalizeProjectName } from '../../machine/lookup/typed-names';
 import { isProjectName } from '../../model/entry/entry';
+import { toSingleLine } from '../../model/entry/untrusted-text';
 import type { ProjectPaths } from './project-directory';
 
 const HEADER = "# The project's name on the hub. Commit this file, so that every clone uses the same name.\n";
@@ -62,6 +63,31 @@ export async function readProjectLocation(
     folder: folder === '' ? undefined : folder,
     remoteUrl: url,
   };
+}
+
+/** Returns the name that a fresh clone would get from its folder. A project in a subfolder has its own name. */
+export function getOriginName({ origin, folder }: ProjectLocation): string | undefined {
+  const name = normalizeProjectName(path.posix.basename(origin ?? ''));
+  return folder === undefined && isProjectName(name) ? name : undefined;
+}
+
+/** Explains why the project file may have been copied from another project. */
+export function describeMismatch(
+  record: ProjectRecord,
+  location: ProjectLocation,
+  folderName: string,
+): string | undefined {
+  const describe = (text: string | undefined, fallback: string): string => toSingleLine(text ?? fallback, 200);
+  const subject = `${PROJECT_FILE} records ${record.name}`;
+  if (record.folder !== location.folder) {
+    const root = "the repository's root";
+    return `${subject} for ${describe(record.folder, root)}, but is in ${describe(location.folder, root)}.`;
+  }
+  if (isSameRepository(record.origin ?? '', location.remoteUrl)) return undefined;
+  // A project is often connected before it is first pushed.
+  if (record.origin === undefined && [folderName, getOriginName(location)].includes(record.name)) return undefined;
+  const recordedOrigin = describe(record.origin, 'a repository without a remote');
+  return `${subject} for ${recordedOrigin}, but this clone's origin is ${describe(location.origin, 'not set')}.`;
 }
 
 export async function isProjectFileCommitted({ root }: ProjectPaths, askGit: AskGit = askAfresh): Promise<boolean> {

@@ -4,18 +4,16 @@
  */
 
 import fs from 'node:fs';
-import path from 'node:path';
 import type { AskGit } from '../../base/ask-git';
 import { HubError, onHubError } from '../../base/errors';
 import type { Env } from '../../machine/files/platform';
 import { PROJECT_FILE } from '../../machine/git/project-settings';
-import { isSameRepository } from '../../machine/git/remote-url';
-import { normalizeProjectName } from '../../machine/lookup/typed-names';
-import { isProjectName } from '../../model/entry/entry';
 import { toSingleLine } from '../../model/entry/untrusted-text';
 import type { CheckoutMatch, NameCheck } from '../../model/protocol/repository-identity';
 import { getDefaultProjectName, type ProjectPaths } from '../project/project-directory';
 import {
+  describeMismatch,
+  getOriginName,
   type ProjectLocation,
   type ProjectRecord,
   readProjectFile,
@@ -81,32 +79,7 @@ export interface ProjectChoice {
   readonly notice?: string | undefined;
 }
 
-/** Returns the name that a fresh clone would get from its folder. A project in a subfolder has its own name. */
-function getOriginName({ origin, folder }: ProjectLocation): string | undefined {
-  const name = normalizeProjectName(path.posix.basename(origin ?? ''));
-  return folder === undefined && isProjectName(name) ? name : undefined;
-}
-
 const toRecord = (name: string, { origin, folder }: ProjectLocation): ProjectRecord => ({ name, origin, folder });
-
-/** Explains why the project file may have been copied from another project. */
-export function describeMismatch(
-  record: ProjectRecord,
-  location: ProjectLocation,
-  folderName: string,
-): string | undefined {
-  const describe = (text: string | undefined, fallback: string): string => toSingleLine(text ?? fallback, 200);
-  const subject = `${PROJECT_FILE} records ${record.name}`;
-  if (record.folder !== location.folder) {
-    const root = "the repository's root";
-    return `${subject} for ${describe(record.folder, root)}, but is in ${describe(location.folder, root)}.`;
-  }
-  if (isSameRepository(record.origin ?? '', location.remoteUrl)) return undefined;
-  // A project is often connected before it is first pushed.
-  if (record.origin === undefined && [folderName, getOriginName(location)].includes(record.name)) return undefined;
-  const recordedOrigin = describe(record.origin, 'a repository without a remote');
-  return `${subject} for ${recordedOrigin}, but this clone's origin is ${describe(location.origin, 'not set')}.`;
-}
 
 const describeSecondProject = (name: string, formerName: string): string =>
   `This doesn't rename ${formerName}: ${name} is a separate project. Shared entries, followers of its rules, CI links ` +

@@ -78,6 +78,24 @@ describe("the share job's checkout (needs Git)", () => {
     await assertRefused(/another repository/, billing, 'billing', newLine);
   });
 
+  it('sends nothing from another repository with any other command', async () => {
+    const line = await invite('desk');
+    const { job: ownJob } = await runJob(createRepository('stamps'), 'desk', line);
+    const job = await assertRefused(/another repository/, createRepository('keys'), 'door', line);
+
+    const count = logEntries(hub.dataDir).length;
+    const add = ['add', 'learning', 'Locks stick', '-m', 'Oil them.', '--share'];
+    for (const command of [add, ['share'], ['sync']]) {
+      const { code, stdout, stderr } = await job.ctx(command);
+      assert.match(stdout + stderr, /token is for desk, but this is another repository/, command.join(' '));
+      assert.notEqual(code, 0, command.join(' '));
+    }
+    assert.equal(logEntries(hub.dataDir).length, count);
+
+    succeeded(await ownJob.ctx(add));
+    assert.equal(logEntries(hub.dataDir).length, count + 1);
+  });
+
   it("refuses a monorepo's other project, and follows a folder that has moved", async () => {
     const mono = createRepository('routes', 'api');
     for (const name of ['api', 'app'])

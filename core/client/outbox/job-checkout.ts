@@ -2,34 +2,25 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import type { AskGit } from '../../base/ask-git';
 import { HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { shellCommand } from '../../base/shell-quote';
-import type { Env } from '../../machine/files/platform';
 import { PROJECT_FILE } from '../../machine/git/project-settings';
 import { isSameRepository } from '../../machine/git/remote-url';
 import { readRepositoryIdentity, toRemoteId } from '../../machine/git/repository-identity';
 import type { RepositoryIdentity } from '../../model/protocol/repository-identity';
 import { getDefaultProjectName, type ProjectPaths } from '../project/project-directory';
 import {
+  describeMismatch,
   type ProjectLocation,
   type ProjectRecord,
   readProjectFile,
   readProjectLocation,
 } from '../project/project-file';
 import type { Connection } from '../state/connection-file';
+import type { HubFolder } from '../state/hub-folder';
 import { openProjectSession } from '../transport/address-failover';
-import { withSession } from '../transport/hub-session';
-import { describeMismatch } from './choose-project';
-
-interface JobOptions {
-  readonly env: Env;
-  readonly signal?: AbortSignal | undefined;
-  readonly askGit: AskGit;
-  /** The hub then doesn't take this checkout for a new token's first one. */
-  readonly isDryRun: boolean;
-}
+import { type HubSession, withSession } from '../transport/hub-session';
 
 /** Both IDs change with the project's folder. A copy has the same project file, but its original is still there. */
 function findMovedIdentity({ root }: ProjectPaths, record: ProjectRecord, location: ProjectLocation) {
@@ -41,16 +32,16 @@ function findMovedIdentity({ root }: ProjectPaths, record: ProjectRecord, locati
 }
 
 /**
- * @param connection has a repository token
- * @returns the error with which the job must stop, if the checkout isn't that of the token's project
+ * @param session has the project's repository token
+ * @param isDryRun keeps the hub from taking this checkout for a new token's first one
+ * @returns the error with which the job must stop, if the checkout isn't that project's
  * @throws HubError if the hub can't be asked
  */
 export async function findForeignCheckout(
-  paths: ProjectPaths,
-  connection: Connection,
-  { env, signal, askGit, isDryRun }: JobOptions,
+  session: HubSession,
+  { project: paths, askGit }: HubFolder,
+  { project, isDryRun }: { readonly project: string; readonly isDryRun: boolean },
 ): Promise<HubError | undefined> {
-  const { project } = connection;
   const record = await readProjectFile(paths).catch(onHubError(() => undefined, 'config'));
   const location = await readProjectLocation(paths, record, askGit);
   const isRecordOfCheckout =
@@ -66,8 +57,7 @@ export async function findForeignCheckout(
   if (checkout.repository === undefined && checkout.remote === undefined) return undefined;
 
   const request = { kind: 'checkout_check', checkout, is_named: isRecordOfCheckout, dry_run: isDryRun } as const;
-  const opening = openProjectSession({ paths, env }, connection, REQUEST_TIMEOUT_MS, signal);
-  const { accepted } = await withSession(opening, (session) => session.request(request, 'checkout_checked'));
+  const { accepted } = await session.request(request, 'checkout_checked');
   if (accepted) return undefined;
 
   const problem = `The job's token is for ${project}, but this is another repository or folder, so nothing was shared.`;
@@ -75,4 +65,20 @@ export async function findForeignCheckout(
     `Give the job its own project's token. If ${project} has moved here, commit its name in ${PROJECT_FILE}, ` +
     `and replace its token: ${shellCommand`ctx hub invite --repository ${project}`}`;
   return new HubError('config', problem, { advice });
+}
+
+/** Like {@link findForeignCheckout}, in a session of its own. */
+export function connectAndCheck(
+  folder: HubFolder,
+  connection: Connection,
+  { signal, isDryRun }: { readonly signal: AbortSignal | undefined; readonly isDryRun: boolean },
+): Promise<HubError | undefined> {
+  const opening = openProjectSession(
+    { paths: folder.project, env: folder.env },
+    connection,
+    REQUEST_TIMEOUT_MS,
+    signal,
+  );
+  const { project } = connection;
+  return withSession(opening, (session) => findForeignCheckout(session, folder, { project, isDryRun }));
 }
