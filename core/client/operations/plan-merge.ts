@@ -24,6 +24,7 @@ import { buildVersion } from '../outbox/build-version';
 import type { EntryVersion } from '../outbox/entry-versions';
 import { wasRetracted } from '../outbox/share-ledger';
 import { describeUnreadEntryFiles } from '../project/entry-files';
+import { omitWithheldVersions } from '../share-states/exposed-items';
 import type { MergedRules } from '../share-states/merged-rules';
 import { describeHiddenEntries } from '../share-states/overshared-text';
 import {
@@ -264,7 +265,8 @@ export async function planMergeShare(loaded: LoadedProject, { imports }: Change<
   }
   const ruleSteps = (rulePlan?.entries ?? []).map(toVersionStep);
 
-  const privateItems = [...blockedItems, ...(rulePlan?.privateItems ?? [])];
+  const privateRules = rulePlan?.privateItems ?? [];
+  const privateItems = await omitWithheldVersions(folder, [...blockedItems, ...privateRules], signal);
   const undatedCount =
     skippedItems.filter((item) => planner.undatedItems.has(item)).length + (rulePlan?.undatedCount ?? 0);
 

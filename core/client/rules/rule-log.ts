@@ -40,6 +40,20 @@ function findWithheldVersions(marks: readonly SequencedMark[]): ProjectRuleLog['
   return withheldVersions;
 }
 
+/** Reads which of a project's versions the hub withholds, of any type. */
+export async function readWithheldVersions(
+  session: HubSession,
+  project: string,
+): Promise<ProjectRuleLog['withheldVersions']> {
+  const origins = [project];
+  const marks: SequencedMark[] = [];
+  for await (const page of readSyncPages(session, { origins })) {
+    const batch = classifyIncoming(page.entries, { origin: '', types: ENTRY_TYPES, origins });
+    marks.push(...batch.marks.filter(({ origin }) => origin === project));
+  }
+  return findWithheldVersions(marks);
+}
+
 /**
  * @param project the project to read. If omitted, reads every project that has shared a rule.
  * @throws HubError `forbidden`

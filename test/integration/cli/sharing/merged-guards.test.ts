@@ -205,11 +205,16 @@ describe('the guards of "ctx share --merged" (needs Git)', () => {
     assert.equal(code, 65, stderr);
     assert.match(stdout, /^Shared 1 entry$/m, stderr);
     assert.equal((await runJob(SHALLOW)).code, 65);
+    // A runner may keep its checkout, which then has the versions from before they were hidden.
+    const keptJob = clone(main);
+    succeeded(await keptJob.ctx(['join', token]));
+    assert.equal((await keptJob.ctx(['share', '--merged'])).code, 65);
 
     for (const [, name = ''] of stderr.matchAll(/ctx hub hide (\S+)/g))
       await output(ada, 'hub', 'hide', name, '--data-dir', hub.dataDir);
     assert.deepEqual(await listTitles(), ['Rotate the key'], stderr);
     succeeded(await runJob());
+    succeeded(await keptJob.ctx(['share', '--merged']));
     assert.deepEqual(await listTitles(), ['Rotate the key']);
   });
 });
