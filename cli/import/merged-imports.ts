@@ -7,11 +7,10 @@ import { onHubError } from '../../core/base/errors';
 import type { ImportEvidence } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
 import type { ImportedEntry, ImportResult } from '../../core/client/operations/import-entries';
-import type { EntryVersion } from '../../core/client/outbox/entry-versions';
 import { readVersionIds, type VersionIds } from '../../core/client/outbox/outbox-view';
 import { readImportHistory } from '../../core/client/project/import-history';
-import type { TextAge } from '../../core/client/share-states/text-age';
-import { isCommittedAfter } from '../../core/client/share-states/version-base';
+import type { ProjectItem } from '../../core/client/share-states/project-item';
+import { isCommittedAfter, type TextAge } from '../../core/client/share-states/version-base';
 import type { HubFolder } from '../../core/client/state/hub-folder';
 import { readCommittedFile } from '../../core/machine/git/committed-files';
 import { hasShallowHistory, listDatedCommits } from '../../core/machine/git/file-history';
@@ -62,7 +61,10 @@ async function hasSameEntry({ project, askGit }: HubFolder, commit: string, { so
  * What an earlier job imported was never committed, so the history of `.context` can't tell which text is newer. That
  * of the source can. A file such as `AGENTS.md` has many entries, and a change to one of them doesn't renew the others.
  */
-async function dateSource(folder: HubFolder, entry: ImportedEntry, version: EntryVersion): Promise<TextAge> {
+async function dateSource(folder: HubFolder, entry: ImportedEntry, item: ProjectItem): Promise<TextAge> {
+  const version = item.versions.at(-1);
+  if (version === undefined) return 'older';
+
   const { root } = folder.project;
   // A record's text also changes when another record replaces it.
   const pathspecs = [entry.source, ...(entry.linkedSources ?? [])].map((source) => `:(literal)${source}`);
@@ -96,10 +98,9 @@ export async function readImportEvidence(folder: HubFolder, result: ImportResult
   return {
     sharedGuidelineIds: findGuidelinesToShare(result.entries, await readVersionIds(folder)),
     privateSources: await findPrivateSources(folder, result),
-    async dateSource({ id, versions }) {
-      const entry = entriesById.get(id);
-      const newestVersion = versions.at(-1);
-      return entry === undefined || newestVersion === undefined ? 'older' : dateSource(folder, entry, newestVersion);
+    async dateSource(item) {
+      const entry = entriesById.get(item.id);
+      return entry === undefined ? 'older' : dateSource(folder, entry, item);
     },
   };
 }

@@ -23,7 +23,7 @@ import { getDeclaredStage } from '../../model/entry/status';
 import type { UntrustedEntry } from '../../model/entry/untrusted-text';
 import type { EntryReference } from '../../model/lifecycle/references';
 import type { ItemLocation, ProjectItem } from '../share-states/project-item';
-import type { TextAge } from '../share-states/text-age';
+import type { TextAge } from '../share-states/version-base';
 import type { MentioningText } from './mention-notice';
 import type { ShareOutcome, ShareResult } from './queue-and-send';
 

@@ -41,8 +41,8 @@ import {
   usesRules,
 } from '../share-states/project-states';
 import { SharedTexts } from '../share-states/shared-texts';
-import { type TextAge, TextDater } from '../share-states/text-age';
-import { listVersionIds, type VersionHistory } from '../share-states/version-base';
+import { TextDater } from '../share-states/text-age';
+import { listVersionIds, type TextAge, type VersionHistory } from '../share-states/version-base';
 import { toBulkStep } from './bulk-step';
 import type { Change, ImportEvidence, Plan, Step } from './change';
 import type { LoadedProject } from './loaded-project';

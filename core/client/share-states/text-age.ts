@@ -15,10 +15,7 @@ import type { HubFolder } from '../state/hub-folder';
 import { MergedTexts } from './drafts';
 import { toPlainText } from './plain-text';
 import type { ItemFacts } from './project-item';
-import { isCommittedAfter, listVersionIds, removeStaleWarning, VersionHistory } from './version-base';
-
-/** `unknown` means that the text is in a later commit, but the clone lacks the history to tell where it began. */
-export type TextAge = 'newer' | 'older' | 'unknown';
+import { isCommittedAfter, listVersionIds, removeStaleWarning, type TextAge, VersionHistory } from './version-base';
 
 type SharedVersion = Pick<EntryVersion, 'received_at'>;
 type Item = Pick<ItemFacts, 'id' | 'type' | 'versions'>;

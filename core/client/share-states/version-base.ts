@@ -49,6 +49,9 @@ type LocalText = Pick<PublishedEntry, 'id' | 'type' | 'content'>;
 /** Git records commit times in whole seconds. */
 const SECOND_MS = 1_000;
 
+/** `unknown` means that the text is in a later commit, but the clone lacks the history to tell where it began. */
+export type TextAge = 'newer' | 'older' | 'unknown';
+
 /**
  * Whether a commit was made after another machine shared this version.
  * @param commitMs epoch milliseconds
