@@ -11,12 +11,22 @@ import { locateStatuses } from '../../core/documents/records/writing/status-styl
 import { getTitle } from '../../core/model/entry/entry';
 import { RULE_SETTINGS_START } from '../../core/model/entry/entry-kind';
 import { PLACEHOLDER_TEXT } from '../../core/model/entry/shared-versions';
+import { listCuts } from '../../core/model/fields/edit';
 import type { Span } from '../../core/model/fields/fields';
 import { parseEntryText } from '../../core/model/fields/parse';
-import { parseRecordContent } from '../../core/model/fields/record-content';
-import { reduceLine } from './comparable-lines';
+import { parseRecordContent, splitDocument } from '../../core/model/fields/record-content';
+import { reduceLine, removeUsualLabels } from './comparable-lines';
 
 const HEADING = /^ {0,3}#{1,6}\s/;
+const BULLET = /^[\s>]*[-*+]\s/;
+const NUMBER = /^[\s>]*\d+[.)]\s/;
+/** As in Markdown, only the number 1 starts a list within a paragraph. Any other is the end of a wrapped sentence. */
+const NUMBERED_LIST = /(?:^[\s>]*\d+|\n[ \t>]*1)[.)]\s/;
+/** Matches the folders in a link to a file, which change when a document is moved or copied. A URL has a colon. */
+const LINK_FOLDERS = /(\]\(|\]: |(?:src|href)=["'])[^\s():"']*\//g;
+const APPENDIX_START = '\n```yaml\n';
+/** The front matter's status follows the block. It is left if the text has another status too. */
+const APPENDIX_REST = /^([^`]*)\n```\s*(?:\*\*Status\*\*:.*\n*)?$/;
 
 /** The fields that change while an entry says the same, or that unrelated entries have in common. */
 const OMITTED_FIELDS = [
@@ -45,39 +55,72 @@ function omitSpans(text: string, spans: readonly Span[]): string {
   return replaceSpans(text, cuts);
 }
 
-function readDocumentBody(document: string): string {
-  const outline = outlineRecord(document);
-  const facts = outline.fields.filter(({ name }) => OMITTED_RECORD_FIELDS.includes(classifyFieldName(name) ?? ''));
-  const spans = [...facts, ...locateStatuses(outline)].map((field) => (field.form === 'column' ? field : field.line));
-  return omitSpans(document, spans);
+/** Puts front matter back at the top, where an entry that was made from a file has it as its last block. */
+function restoreFrontMatter(text: string): string {
+  const start = text.lastIndexOf(APPENDIX_START);
+  if (start === -1 || splitDocument(text).frontMatter !== '') return text;
+  const [, settings] = APPENDIX_REST.exec(text.slice(start + APPENDIX_START.length)) ?? [];
+  return settings === undefined ? text : `---\n${settings}\n---\n${text.slice(0, start)}`;
 }
 
-function readEntryBody(content: string): string {
+function omitEntryFields(content: string): string {
   const { findAll } = parseEntryText(content);
-  const spans = OMITTED_FIELDS.flatMap((key) => findAll(key)).map(({ span }) => span);
+  const fields = OMITTED_FIELDS.flatMap((key) => findAll(key));
+  const spans = listCuts(content, fields).map(({ span }) => span);
   return omitSpans(content, [{ start: 0, end: getTitle(content).length }, ...spans]);
 }
 
-/** An entry without prose, such as most tasks or an unfilled template, says all that it says in its title. */
-function reduceProse(title: string, body: string): string {
-  const lines = body.split('\n');
+function omitRecordFields(document: string): string {
+  const outline = outlineRecord(document);
+  const facts = outline.fields.filter(({ name }) => OMITTED_RECORD_FIELDS.includes(classifyFieldName(name) ?? ''));
+  const spans = [...facts, ...locateStatuses(outline)].map((field) =>
+    field.form === 'column' ? field : (field.part ?? field.line),
+  );
+  return omitSpans(document, spans);
+}
+
+/** Splits a paragraph into its headings and list items, each on one line, so that wrapping makes no difference. */
+function unwrap(paragraph: string): string[] {
+  const isNumbered = NUMBERED_LIST.test(paragraph);
+  const items: string[][] = [];
+  let isOpen = false;
+  for (const line of paragraph.split('\n')) {
+    const isHeading = HEADING.test(line);
+    if (!isOpen || isHeading || BULLET.test(line) || (isNumbered && NUMBER.test(line))) items.push([]);
+    items.at(-1)?.push(line);
+    isOpen = !isHeading;
+  }
+  return items.map((lines) => lines.join(' '));
+}
+
+/**
+ * An ADR can become an entry and the reverse, so both lose the facts of both. An entry without prose, such as most
+ * tasks or an unfilled template, says all that it says in its title.
+ * @param content starts with the title
+ */
+function reduceProse(content: string): string {
+  const document = omitRecordFields(restoreFrontMatter(omitEntryFields(content).trimStart()));
+  const lines = document
+    .replaceAll(LINK_FOLDERS, '$1')
+    .split(/\n[ \t>]*\n/)
+    .flatMap(unwrap);
   const hasProse = lines.some((line) => !HEADING.test(line) && reduceLine(line) !== '');
-  if (!hasProse) return reduceLine(title);
+  if (!hasProse) return reduceLine(getTitle(content));
   // With a colon, a heading such as `## Context` is dropped like the label of an entry's field.
-  return lines.map((line) => reduceLine(HEADING.test(line) ? `${line}:` : line)).join('');
+  return lines.map((line) => reduceLine(removeUsualLabels(HEADING.test(line) ? `${line}:` : line))).join('');
 }
 
 /** @returns an empty string if the entry has nothing by which to recognize it */
 export function reduceBody(content: string): string {
   if (content === PLACEHOLDER_TEXT) return '';
   const record = parseRecordContent(content);
-  if (record !== undefined) return reduceProse(record.title, readDocumentBody(record.document));
+  if (record !== undefined) return reduceProse(`${record.title}\n\n${record.document}`);
 
   const settingsStart = content.lastIndexOf(RULE_SETTINGS_START);
-  if (settingsStart === -1) return reduceProse(getTitle(content), readEntryBody(content));
+  if (settingsStart === -1) return reduceProse(content);
 
   // A rule's settings start with its name and its file. The others stay exact, because a pattern is mostly punctuation.
   const prose = content.slice(0, settingsStart);
   const settings = content.slice(settingsStart + RULE_SETTINGS_START.length).split('\n');
-  return [reduceProse(getTitle(prose), readEntryBody(prose)), ...settings.slice(2)].join('\n');
+  return [reduceProse(prose), ...settings.slice(2)].join('\n');
 }

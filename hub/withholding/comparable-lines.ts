@@ -35,7 +35,9 @@ const LIST_MARKERS = /^[\s>]*(?:(?:[-*+]|\d+[.)])\s+(?:\[.\]\s+)?)?/;
  * Matches a field's label, such as `**status:`. Dropping it makes the value equal the same text as a paragraph of an
  * ADR. Only the usual labels are dropped, because any other may be a secret.
  */
-const USUAL_LABEL = /^\W*(?:status|date|context|decision|rationale|consequences?|lesson|application)\W{0,3}:/;
+const LABEL_PATTERN = String.raw`(?:status|date|context|decision|rationale|consequences?|lesson|application)\W{0,3}:`;
+const USUAL_LABEL = new RegExp(String.raw`^\W*${LABEL_PATTERN}`);
+const USUAL_LABELS = new RegExp(String.raw`\b${LABEL_PATTERN}`, 'gi');
 /** The fields that ctx fills with paths, IDs and days. They are skipped, because unrelated entries have the same. */
 const GENERATED_FIELDS: readonly string[] = ['about', 'confirmed', 'record', 'replaces', 'source'];
 
@@ -47,6 +49,9 @@ export const reduceLine = (line: string): string =>
     .replace(LIST_MARKERS, '')
     .replace(USUAL_LABEL, '')
     .replaceAll(/[^\p{L}\p{N}]+/gu, '');
+
+/** Drops the usual labels anywhere in a text, because wrapping can move any word to the start of a line. */
+export const removeUsualLabels = (text: string): string => text.replaceAll(USUAL_LABELS, '');
 
 const isGenerated = (line: string): boolean =>
   GENERATED_FIELDS.includes(readLabelKey(line)) || line.includes(REMOVED_STATUS) || line.includes('Superseded by (');

@@ -1,6 +1,7 @@
 /** Erased and hidden text doesn't return as another entry, and no harmless text is taken for it. */
 
 import assert from 'node:assert/strict';
+import { parseNewDocument } from '../../../../core/documents/authoring/entry-document';
 import type { StampedEntry } from '../../../../core/model/entry/entry';
 import { PLACEHOLDER_TEXT } from '../../../../core/model/entry/shared-versions';
 import type { MarkRequest } from '../../../../core/model/protocol/requests';
@@ -42,6 +43,38 @@ describe("an entry's body", () => {
     assert.equal(reduceBody(rule('old', NOTE)), reduceBody(rule('new', RETITLED)));
   });
 
+  it('is the same wherever its lines are wrapped', () => {
+    const paragraphs = [
+      '**Status:** Accepted | **Date:** 2026-04-03 | **Review:** 2027-04-03',
+      'We met in 2024. They made one decision: to leave (see note 2) in March.',
+    ];
+    for (const toContent of [adr, (text: string) => `Leave\n\n${text}`]) {
+      const text = paragraphs.join('\n\n');
+      const wrapped = [...text.matchAll(/ (?!\|)/g)].map(
+        ({ index }) => `${text.slice(0, index)}\n${text.slice(index + 1)}`,
+      );
+      for (const other of wrapped) assert.equal(reduceBody(toContent(other)), reduceBody(toContent(text)), other);
+    }
+    assert.equal(reduceBody(adr('Do:\n1. Ask\n1. Leave')), reduceBody(adr('Do:\n\n1. Ask\n\n2. Leave')));
+  });
+
+  it('is the same for an ADR, and for an entry that is made from its file in another folder', () => {
+    const headers = [
+      '# Leave\n\n**Status:** Accepted | **Date:** 2026-04-03 | **Review:** 2027-04-03',
+      '# Leave\n\nStatus: Accepted · Date: 2026-04-03 · Owner: Ada',
+      '# Leave\n\nDate: 2026-04-03\n\n## Status\n\nAccepted',
+      '# Leave\n\n- Status: Accepted\n- Deciders: Ada',
+      '# Leave\n\n| Status | Date | Author |\n|---|---|---|\n| Accepted | 2026-04-03 | Ada |',
+      '---\nstatus: accepted\ndate: 2026-04-03\ntags: [bank]\n---\n\n# Leave',
+      '---\nstatus: accepted\namends: []\n---\n\n# Leave\n\n**Status:** accepted · **Date:** 2026-04-03',
+    ];
+    for (const header of headers) {
+      const file = `${header}\n\n${SECTIONS} See [the plan](../plan.md).`;
+      const { title, body } = parseNewDocument('learning', file.replace('../plan.md', '/docs/plan.md'));
+      assert.equal(reduceBody(`${title}\n\n${body}`), reduceBody(adr(file.replace('# Leave\n\n', ''))), header);
+    }
+  });
+
   it('differs if anything else does, and is the title of an entry without prose', () => {
     const template = '## Status\n\nProposed\n\n## Considered Options\n\n## Decision';
     const texts = [
@@ -49,6 +82,8 @@ describe("an entry's body", () => {
       NOTE.replace('Walrus Bank', 'A customer'),
       `${NOTE} Export their data.`,
       `Migartion\n\n**Lesson**: ${LESSON}`,
+      ...['Ada', 'Bob'].map((owner) => adr(`Status: Accepted | Owner: ${owner}\n\n${SECTIONS}`)),
+      ...['one', 'two'].map((key) => adr(`See [the plan](https://example.org/${key}/plan).`)),
       rule('a', NOTE),
       rule('a', NOTE, 'a*'),
       ...['One', 'Two'].flatMap((title) => [
