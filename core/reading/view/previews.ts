@@ -87,5 +87,7 @@ export function previewMention(
   const paragraph = note === undefined ? quoteMention(mention, entry) : findMentioningParagraph(note.text, name);
   if (paragraph === undefined) return note && previewNote(note, maxLength);
   const start = Math.max(0, (findMentionOffset(paragraph, name) ?? 0) - MAX_LEAD_LENGTH);
-  return cutAroundMention(toPlainText(getOwnMarkdown(paragraph.slice(start))), name, maxLength);
+  // A paragraph has no quotation, though its later lines start with `>` if it is in a callout.
+  const markdown = removeColorCodes(paragraph.slice(start)).replace(CALLOUT_MARKER, '');
+  return cutAroundMention(toPlainText(markdown), name, maxLength);
 }

@@ -43,6 +43,8 @@ describe("a mention's preview", () => {
     assert.equal(inText('- [ ] @ada call\n- [ ] @bob order'), '@bob order');
     assert.equal(inText('| Who | What |\n|-|-|\n| @bob | order |'), '@bob · order');
     assert.equal(inText('> @bob, old?\n\n@bob, new?'), '@bob, new?');
+    assert.equal(inText('> [!IMPORTANT]\n> @bob, do you\n> agree?'), '@bob, do you agree?');
+    assert.equal(inReply(`${FILLER}\n\n> [!NOTE]\n> @bob, agreed?`), '@bob, agreed?');
     const content = recordContent({ document: '---\nowner: "@bob"\n---\n# A\n\nRight, @bob?', summary: 'Ask @bob.' });
     assert.equal(previewMention(BOB, { content }), 'Right, @bob?');
   });
