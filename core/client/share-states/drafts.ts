@@ -58,8 +58,15 @@ export class MergedTexts {
     return branch === undefined || branch.isInWorkingCopy ? undefined : new MergedTexts(folder, project, branch.ref);
   }
 
-  /** @returns the branch's text without formatting, no text if it lacks the entry, or undefined if Git fails */
-  async read(item: VersionedItem, content?: string): Promise<readonly string[] | undefined> {
+  /**
+   * @param reduceRecord makes an ADR's text comparable
+   * @returns the branch's text without formatting, no text if it lacks the entry, or undefined if Git fails
+   */
+  async read(
+    item: VersionedItem,
+    content?: string,
+    reduceRecord = removeFormatting,
+  ): Promise<readonly string[] | undefined> {
     const ruleId = getRuleEntryId(item.id);
     if (ruleId !== undefined) {
       const ruleTexts = await (await this.openRules()).readTip(ruleId, this.ref);
@@ -69,7 +76,7 @@ export class MergedTexts {
     const recordTexts = await this.history.listRecordTexts({ ...item, content }, item.versions);
     if (recordTexts.length > 0) {
       const records = await this.history.openRecords();
-      return (await records.readTip(recordTexts, this.ref))?.map(removeFormatting);
+      return (await records.readTip(recordTexts, this.ref))?.map((text) => reduceRecord(text));
     }
 
     const tip = this.tips.get(item.type) ?? this.readTip(item.type);

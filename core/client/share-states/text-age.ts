@@ -7,7 +7,7 @@
 import { onHubError } from '../../base/errors';
 import { type DatedCommit, hasShallowHistory, listDatedCommits, readLastCommit } from '../../machine/git/file-history';
 import { isRuleEntryId } from '../../model/entry/rule-id';
-import { parseRecordContent } from '../../model/fields/record-content';
+import { parseRecordContent, renderRecordFields } from '../../model/fields/record-content';
 import { listForms } from '../../stored-forms/shares/legacy-text';
 import { readDeletionTime, readRestoreTime } from '../history/entry-history';
 import type { EntryVersion } from '../outbox/entry-versions';
@@ -22,6 +22,13 @@ type Item = Pick<ItemFacts, 'id' | 'type' | 'versions'>;
 
 const toAge = (version: SharedVersion, timeMs: number | undefined): TextAge =>
   isCommittedAfter(version, timeMs) ? 'newer' : 'older';
+
+/** Keeps what an ADR's file says. Its path and its number change without anyone having read it. */
+function omitRecordName(content: string): string {
+  const record = parseRecordContent(content);
+  if (record === undefined) return content;
+  return [record.document, record.title, ...renderRecordFields(record, ['Status'])].join('\n\n');
+}
 
 /** Use one instance per command. */
 export class TextDater {
@@ -39,11 +46,11 @@ export class TextDater {
   }
 
   /**
-   * Dates a text by the first commit that has it, apart from formatting. A later one may only be the merge of a branch
+   * Dates a text by the first commit that has it, apart from formatting and its file's name. A later one may only be the merge of a branch
    * that had the text before, which looks the same as a revert. A text that was never committed is `older`.
    */
   async dateText(item: Item, content: string, version: SharedVersion): Promise<TextAge> {
-    const normalize = (text: string): string => toPlainText(item.id, removeStaleWarning(text));
+    const normalize = (text: string): string => toPlainText(item.id, omitRecordName(removeStaleWarning(text)));
     const plainText = normalize(content);
     const texts = await this.committedTexts.listCommits(item, isRuleEntryId(item.id) ? ['HEAD'] : []);
     const matches = texts.filter((text) => listForms(text).some((form) => normalize(form) === plainText));
@@ -59,7 +66,7 @@ export class TextDater {
     if (first.parent === undefined) return 'newer';
 
     // Only a file's latest commits are read, so an earlier one may have the text too.
-    const earlierTexts = await new MergedTexts(this.folder, this.project, first.parent).read(item, content);
+    const earlierTexts = await new MergedTexts(this.folder, this.project, first.parent).read(item, content, normalize);
     return earlierTexts?.every((text) => normalize(text) !== plainText) === true ? 'newer' : 'unknown';
   }
 

@@ -149,6 +149,27 @@ describe('the guards of "ctx share --merged" (needs Git)', () => {
     assert.match(readNewest(), /80 places/);
   });
 
+  it('keeps the correction of an ADR whose file is only renamed or renumbered', async () => {
+    writeFiles(ada, { 'docs/adr/0001-queue.md': `${formatAdr('Use a queue')}\nIt has 500 slots.\n` });
+    await output(ada, 'share', 'ADR-1');
+    push();
+    edit(ada, '../docs/adr/0001-queue.md', '500', '50');
+    await output(ada, 'share', '--changed');
+
+    let file = 'docs/adr/0001-queue.md';
+    for (const [index, newFile] of ['docs/adr/0001-job-queue.md', 'docs/adr/0002-job-queue.md'].entries()) {
+      git(main, 'mv', file, newFile);
+      file = newFile;
+      commitAt(main, index + 1);
+      assert.match(succeeded(await runJob()).stderr, /Skipping 1 entry/);
+      assert.match(readNewest(), /50 slots/);
+    }
+    edit(main, `../${file}`, '500', '80');
+    commitAt(main, 3);
+    succeeded(await runJob());
+    assert.match(readNewest(), /80 slots/);
+  });
+
   it('keeps the correction of an imported entry until its own part of the source changes', async () => {
     const formatSource = (size: number, days: number): string =>
       `# Agents\n\n## Code\n\n- Always limit an upload to ${size} MB\n- Always keep the logs for ${days} days\n`;
