@@ -96,6 +96,14 @@ describe("the share job's checkout (needs Git)", () => {
     assert.equal(logEntries(hub.dataDir).length, count + 1);
   });
 
+  it("accepts a fork's own token, although its project file still names the original", async () => {
+    const original = createRepository('ink');
+    write(original, '.context/project.yml', 'name: press\norigin: git.example/acme/press\n');
+    succeeded(await runJob(original, 'press', await invite('press')));
+    succeeded(await runJob(original, 'press-fork', await invite('press-fork')));
+    assert.equal(logEntries(hub.dataDir).at(-1)?.origin, 'press-fork');
+  });
+
   it("refuses a monorepo's other project, and follows a folder that has moved", async () => {
     const mono = createRepository('routes', 'api');
     for (const name of ['api', 'app'])
