@@ -38,6 +38,15 @@ function listHashes(body: string, contentHash: string | undefined, sourceHash: s
   return hashes;
 }
 
+/** An erasure has the ID of its version, which also serves as its name here. */
+function listErasures(idsByHash: ProjectIndex['idsByHash']): ReadonlyMap<string, string> {
+  const namesById = new Map<string, string>();
+  for (const ids of idsByHash.values()) {
+    for (const id of ids) namesById.set(id, id);
+  }
+  return namesById;
+}
+
 export class WithheldBodies {
   private readonly projects = new Map<string, ProjectIndex>();
 
@@ -70,9 +79,8 @@ export class WithheldBodies {
         if (this.hiddenEntries.isWithheld({ origin, id })) return { body, original: { origin, id } };
     }
 
-    const listErasures = (): ReadonlyMap<string, string> =>
-      new Map([...idsByHash.values()].flatMap((ids) => [...ids].map((id) => [id, id] as const)));
-    const erased = new ErasedHashes(listHashGroups(this.engine.clients.table, origin), listErasures);
+    const groups = listHashGroups(this.engine.clients.table, origin);
+    const erased = new ErasedHashes(groups, () => listErasures(idsByHash));
     if (!erased.has(`body ${body}`)) return undefined;
     const id = erased.findErasure(`body ${body}`);
     return { body, original: id === undefined ? undefined : { origin, id } };
