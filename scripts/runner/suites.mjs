@@ -56,8 +56,7 @@ function findRunProblem(files, code) {
 }
 
 /**
- * Unsets the extra CA certificates, which tests don't need. Node 20 loads them on every start, and loading them takes
- * as long as running a typical `ctx` command.
+ * Unsets the extra CA certificates, which tests don't need. Loading them takes as long as a typical `ctx` command.
  */
 export const WITHOUT_CERTIFICATES = { NODE_EXTRA_CA_CERTS: '' };
 
