@@ -52,15 +52,20 @@ function parseLabel(line: string): Label | undefined {
   return { name: translatedName.trim(), text: (cellText ?? lineText ?? '').trim(), isBold: false };
 }
 
+/** Matches emphasis around a label and its value, as in `*Status: Draft · Date: 2026*`. It may end on a later line. */
+const EMPHASIZED_FIELD = /^([ >]{0,5}(?:[-*+] )?)([*_]{1,3})(\p{L}[^:*_]{0,30}:(?! ?[*_]).*?)(?:\2(?!\w)|$)/u;
+
 /** Puts each field of a line on its own, if one of them is the status. */
-function separateFields(line: string): string {
+function separateFields(writtenLine: string): string {
+  // A bar ends a status before facts without labels, as in `Proposed · 2026 · Ada`, and a dot doesn't.
+  const line = writtenLine.replace(EMPHASIZED_FIELD, '$1$3').replaceAll(/ [·•] /g, ' | ');
   const [quote = ''] = /^(?: {0,3}> ?)?/.exec(line) ?? [];
-  const label =
-    /[:\uFF1A].*[:\uFF1A]/.test(line) && !line.startsWith('|') ? parseLabel(line.slice(quote.length)) : undefined;
-  if (label === undefined) return line;
+  const mayChange = !line.startsWith('|') && (line !== writtenLine || /[:\uFF1A].*[:\uFF1A]/.test(line));
+  const label = mayChange ? parseLabel(line.slice(quote.length)) : undefined;
+  if (label === undefined) return writtenLine;
   const first = { name: label.name, valueStart: line.trimEnd().length - label.text.length };
   const laterLabels = findLaterLabels(line, first, line.length);
-  if (![first, ...laterLabels].some(({ name }) => classifyFieldName(name) === 'status')) return line;
+  if (![first, ...laterLabels].some(({ name }) => classifyFieldName(name) === 'status')) return writtenLine;
 
   const [marker = ''] = /^[\s>]*(?:[-*+]\s+)?/.exec(line) ?? [];
   let text = '';

@@ -74,7 +74,7 @@ export function toField(name: string, form: Field['form'], line: Line, from: num
   const text = line.text.slice(from, to);
   const value = text
     .trim()
-    .replace(/(?:<br ?\/?>|\\)$/, '')
+    .replace(/(?:<br ?\/?>|\\| [|·•])$/, '')
     .trimEnd();
   const start = line.start + from + text.indexOf(value);
   return { name, form, line, value, start, end: start + value.length };

@@ -171,7 +171,12 @@ describe('a line with several fields', () => {
   });
 
   it("changes only the status in an ADR's line", () => {
-    const OTHER_FORMS = ['- Date: 2026-04-03 | Status: @ | Team: Web', '> **Date: 2026** · **Status: @**'];
+    const OTHER_FORMS = [
+      '- Date: 2026-04-03 | Status: @ | Team: Web',
+      '> **Date: 2026** · **Status: @**',
+      '*Status: @ · Date: 2026-04-03*',
+      '**Date:** 2026 · **Status:** @ ·\n**Owner:** Ada',
+    ];
     for (const line of [...LINES, ...OTHER_FORMS, '**Date: 2026 | Status: @**', 'Status: @, Date: 2026-04-03']) {
       const render = (status: string): string => `# T\n\n${line.replace('@', status)}\n\n## Context\n\nSlow.`;
       assert.equal(editStatus(render('Accepted'), { kind: 'deprecated' }, []), render('Deprecated'));
