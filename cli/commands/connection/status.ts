@@ -27,6 +27,7 @@ import { askAfresh } from '../../../core/machine/git/answers';
 import { findBranchProblem, formatBranchProblem } from '../../../core/machine/git/branch-problems';
 import { getTitle } from '../../../core/model/entry/entry';
 import { describeMirrorState } from '../../../core/model/entry/mirror-notes';
+import { toTitleLine } from '../../../core/model/entry/untrusted-text';
 import { chooseWording } from '../../../core/model/entry/wording';
 import { capitalize } from '../../../core/model/fields/labels';
 import { describeHiddenUpdate } from '../../../core/model/protocol/hide-messages';
@@ -388,7 +389,7 @@ function formatSummary(status: ProjectStatus, cloneLines: readonly string[] | un
     ...formatSection(formatHeading(`${capitalize(wording.queued)}:`, 'ctx sync'), pendingRows),
     ...rejections.flatMap(({ entry, error }) => [
       '',
-      `Rejected: ${names?.getName(entry) ?? entry.id}: ${error.message}`,
+      `Rejected: ${names?.getName(entry) ?? entry.id}, "${toTitleLine(getTitle(entry.content))}": ${error.message}`,
     ]),
     ...(status.hiddenUpdates ?? []).flatMap((update) => ['', describeHiddenUpdate(update)]),
     ...formatNews(news, wording),

@@ -46,6 +46,7 @@ describe('text under another name (needs Git)', function () {
     assert.equal((await ada.run('share', '--type', 'learning')).code, 65);
     assert.deepEqual(listVersions(), []);
     const status = await ada.print('status');
+    assert.match(status, /Rejected: \S+, "Walrus Bank leaves": /);
     const [, comment, command = ''] = /put (<!--.*?-->) .* run: ctx (.*)/.exec(status) ?? assert.fail(status);
 
     writeLearning(`A customer leaves ${comment}`);
