@@ -8,7 +8,7 @@
 
 import { HubError } from '../../base/errors';
 import { isUnfilledCopy } from '../../documents/records/own-status';
-import type { DecisionRecord } from '../../documents/records/record';
+import { type DecisionRecord, getRecordStage } from '../../documents/records/record';
 import { removeFormatting } from '../../model/context-files/formatting';
 import { getPersonName, getTitle, type PublishedEntry } from '../../model/entry/entry';
 import { isRuleEntryId } from '../../model/entry/rule-id';
@@ -17,6 +17,7 @@ import { formatBranch } from '../../model/entry/stage-notes';
 import { getDeclaredStage } from '../../model/entry/status';
 import { toSafeName, toSingleLine } from '../../model/entry/untrusted-text';
 import { setField } from '../../model/fields/edit';
+import type { DeclaredStage } from '../../model/fields/status';
 import { findDraftEnds, isWithdrawal } from '../../model/lifecycle/draft-ends';
 import { findReplacedReferences, findSuccessorReference, isSupersededBy } from '../../model/lifecycle/references';
 import { assertStatus } from '../../model/lifecycle/verdicts';
@@ -43,6 +44,12 @@ export interface AcceptPlan extends Plan {
 
 /** Only a decision says that it is accepted. For other types, the empty status removes the field. */
 const getAcceptedStatus = ({ type }: ProjectItem): string => (type === 'decision' ? 'Accepted' : '');
+
+/** An unchanged ADR's content is the one that was shared, in which an earlier release may have missed its status. */
+function getFileStage({ type, record }: ProjectItem, content: string): DeclaredStage {
+  const stage = getDeclaredStage({ type, content });
+  return stage === 'current' && record !== undefined ? getRecordStage(record) : stage;
+}
 
 /**
  * Finds the "rivals" that accepting an entry has to retire: the current entries that it replaces, and those that have
@@ -193,6 +200,7 @@ async function planRecordSteps(
   loaded: LoadedProject,
   item: ProjectItem,
   record: DecisionRecord,
+  status: DeclaredStage,
   policy: Policy,
 ): Promise<Step[]> {
   const { listReplacedEntryIds, planRecordAcceptance } = await import('./plan-record-status');
@@ -204,7 +212,7 @@ async function planRecordSteps(
     { ...policy, appliesVerdictToSharedText: false },
   );
   const steps = [
-    ...(await planRecordAcceptance(loaded, item, record)),
+    ...(await planRecordAcceptance(loaded, item, record, status)),
     ...retirements.map((step) => ({ ...step, awaitedId: item.id })),
   ];
   assertNoRefusal(steps);
@@ -280,7 +288,7 @@ export async function planAcceptance(
 
   // Accept a shared draft, unless the file itself says that the entry is proposed or obsolete.
   const isMirrored = await loaded.isMirrored();
-  const status = content === undefined ? undefined : getDeclaredStage({ type, content });
+  const status = content === undefined ? undefined : getFileStage(item, content);
   const draft = status === 'proposed' || status === 'obsolete' ? undefined : await findDraft(loaded, item);
   const draftSteps = draft === undefined ? [] : await planDraft(loaded, item, draft);
   const acceptedText = draftSteps[0]?.version?.content;
@@ -301,6 +309,6 @@ export async function planAcceptance(
   const steps =
     item.record === undefined
       ? await planEntrySteps(loaded, item, status, policy)
-      : await planRecordSteps(loaded, item, item.record, policy);
+      : await planRecordSteps(loaded, item, item.record, status, policy);
   return { steps, was: status, id, title };
 }

@@ -24,6 +24,7 @@ import { describeEnglishStatus } from '../../documents/records/writing/status-wo
 import { toRelativePath } from '../../machine/files/relative-path';
 import { findConflictMarkerLine } from '../../model/context-files/conflict-markers';
 import { getDeclaredStage } from '../../model/entry/status';
+import type { DeclaredStage } from '../../model/fields/status';
 import type { StatusKind } from '../../model/fields/status-kinds';
 import type { EntryReference } from '../../model/lifecycle/references';
 import { listNeighbors, splitRecordPath } from '../records/numbering';
@@ -309,11 +310,11 @@ export async function planRecordRetirement(
 /** Accepts a proposal and retires its predecessors, or restores a record and retires its successors. */
 export async function planRecordAcceptance(
   loaded: LoadedProject,
-  { id, content = '' }: ProjectItem,
+  { id }: ProjectItem,
   record: DecisionRecord,
+  status: DeclaredStage,
 ): Promise<Step[]> {
   const items = await loaded.readRecords();
-  const status = getDeclaredStage({ content });
   const find = (locations: DecisionRecord['replaces']): DecisionRecord[] =>
     locations.map((location) => items.find(items.getId(location))).filter((found) => found !== undefined);
   const rivals = new Set(status === 'current' ? [] : find([...record.replaces, ...record.replacedBy]));
