@@ -13,6 +13,7 @@ import { RULE_SETTINGS_START } from '../../core/model/entry/entry-kind';
 import { PLACEHOLDER_TEXT } from '../../core/model/entry/shared-versions';
 import { listCuts } from '../../core/model/fields/edit';
 import type { Span } from '../../core/model/fields/fields';
+import { readLabelKey } from '../../core/model/fields/labels';
 import { parseEntryText } from '../../core/model/fields/parse';
 import { parseRecordContent, splitDocument } from '../../core/model/fields/record-content';
 import { reduceLine, removeUsualLabels } from './comparable-lines';
@@ -25,8 +26,8 @@ const NUMBERED_LIST = /(?:^[\s>]*\d+|\n[ \t>]*1)[.)]\s/;
 /** Matches the folders in a link to a file, which change when a document is moved or copied. A URL has a colon. */
 const LINK_FOLDERS = /(\]\(|\]: |(?:src|href)=["'])[^\s():"']*\//g;
 const APPENDIX_START = '\n```yaml\n';
-/** The front matter's status follows the block. It is left if the text has another status too. */
-const APPENDIX_REST = /^([^`]*)\n```\s*(?:\*\*Status\*\*:.*\n*)?$/;
+/** Captures the block's code, and a last line after it. */
+const APPENDIX_REST = /^([^`]*)\n```(?:\n+(.+))?$/;
 
 /** The fields that change while an entry says the same, or that unrelated entries have in common. */
 const OMITTED_FIELDS = [
@@ -59,8 +60,10 @@ function omitSpans(text: string, spans: readonly Span[]): string {
 function restoreFrontMatter(text: string): string {
   const start = text.lastIndexOf(APPENDIX_START);
   if (start === -1 || splitDocument(text).frontMatter !== '') return text;
-  const [, settings] = APPENDIX_REST.exec(text.slice(start + APPENDIX_START.length)) ?? [];
-  return settings === undefined ? text : `---\n${settings}\n---\n${text.slice(0, start)}`;
+  const [, settings, lastLine] = APPENDIX_REST.exec(text.slice(start + APPENDIX_START.length).trimEnd()) ?? [];
+  // The front matter's status follows the block. It is still there if the text has another status too.
+  if (settings === undefined || (lastLine !== undefined && readLabelKey(lastLine) !== 'status')) return text;
+  return `---\n${settings}\n---\n${text.slice(0, start)}`;
 }
 
 function omitEntryFields(content: string): string {
