@@ -63,7 +63,8 @@ export class TextDater {
     if (first === undefined) return 'unknown';
     if (!isCommittedAfter(version, first.writtenAtMs)) return 'older';
     if (await this.isCutOff(commits)) return 'unknown';
-    if (first.parent === undefined) return 'newer';
+    // A squashed history's first commit has every text, however old.
+    if (first.parent === undefined) return 'unknown';
 
     // Only a file's latest commits are read, so an earlier one may have the text too.
     const earlierTexts = await new MergedTexts(this.folder, this.project, first.parent).read(item, content, normalize);

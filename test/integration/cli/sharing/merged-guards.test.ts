@@ -149,7 +149,7 @@ describe('the guards of "ctx share --merged" (needs Git)', () => {
     assert.match(readNewest(), /80 places/);
   });
 
-  it('keeps the correction of an ADR whose file is only renamed or renumbered', async () => {
+  it('keeps the correction of an ADR whose file is only renamed, or whose history is squashed', async () => {
     writeFiles(ada, { 'docs/adr/0001-queue.md': `${formatAdr('Use a queue')}\nIt has 500 slots.\n` });
     await output(ada, 'share', 'ADR-1');
     push();
@@ -164,8 +164,14 @@ describe('the guards of "ctx share --merged" (needs Git)', () => {
       assert.match(succeeded(await runJob()).stderr, /Skipping 1 entry/);
       assert.match(readNewest(), /50 slots/);
     }
-    edit(main, `../${file}`, '500', '80');
+    git(main, 'checkout', '-q', '--orphan', 'squashed');
     commitAt(main, 3);
+    git(main, 'branch', '-M', 'main');
+    assert.match(succeeded(await runJob()).stderr, /lacks the history/);
+    assert.match(readNewest(), /50 slots/);
+
+    edit(main, `../${file}`, '500', '80');
+    commitAt(main, 4);
     succeeded(await runJob());
     assert.match(readNewest(), /80 slots/);
   });
