@@ -58,6 +58,7 @@ describe('the frozen readers', () => {
         'core/stored-forms/shares/legacy-text.ts',
         'core/stored-forms/shares/overshared-text.ts',
         'core/stored-forms/status-menus.ts',
+        'core/stored-forms/whole-line-status.ts',
         'hub/state/stored-forms/repository-client.ts',
         'hub/stored-forms/baseline.ts',
         'hub/stored-forms/guide-readings.ts',
