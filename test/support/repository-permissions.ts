@@ -194,11 +194,11 @@ export function repositoryPermissions(layout: () => Layout): void {
       const drafts = { one: ['Draft'], two: ['Draft', 'Edit'], first: ['Leak'], later: ['Draft', 'Leak'] };
       for (const [name, titles] of Object.entries(drafts)) {
         for (const title of titles) {
-          writeRule(author, name, title);
+          writeRule(author, name, `${title} ${name}`);
           await succeed(author, 'share', '--id', `rule:${name}`);
         }
         await succeed(author, 'retract', `rule:${name}`);
-        writeRule(source, name, titles.includes('Leak') ? 'Leak' : `Merged ${name}`);
+        writeRule(source, name, titles.includes('Leak') ? `Leak ${name}` : `Merged ${name}`);
       }
       await merge(source, line);
       const follower = await join('fay', 'reader');

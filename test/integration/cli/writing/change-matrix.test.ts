@@ -71,7 +71,7 @@ const addSuccessor = ({ id, name }: Bob) => [
   'decision',
   `After ${name}`,
   '-m',
-  'New.',
+  `New after ${name}.`,
   '--id',
   `new-${name}`,
   '--replaces',
@@ -80,7 +80,7 @@ const addSuccessor = ({ id, name }: Bob) => [
 const successorArguments = ({ id, name }: Bob) => ({
   type: 'decision',
   title: `After ${name}`,
-  body: 'New.',
+  body: `New after ${name}.`,
   replaces: [id],
 });
 const typeThen =
@@ -111,7 +111,7 @@ const ROWS: Readonly<Record<ChangeKind, readonly [Row, ...Row[]]>> = {
     {
       name: 'ctx add --adr --replaces --share',
       run: ({ cli, id, name }) =>
-        cli('add', 'decision', `After ${name}`, '-m', 'New.', '--adr', '--replaces', id, '--share'),
+        cli('add', 'decision', `After ${name}`, '-m', `New after ${name}.`, '--adr', '--replaces', id, '--share'),
       arrives: SUPERSEDED,
     },
     {
@@ -190,7 +190,10 @@ const ROWS: Readonly<Record<ChangeKind, readonly [Row, ...Row[]]>> = {
       name: "the editor's prompt for replaced entries",
       async run({ id, name, editor }) {
         const by = { id: `new-${name}` };
-        await editor({ kind: 'add', entry: { ...by, type: 'decision', title: `After ${name}`, body: 'New.' } });
+        await editor({
+          kind: 'add',
+          entry: { ...by, type: 'decision', title: `After ${name}`, body: `New after ${name}.` },
+        });
         await editor({ kind: 'update', updates: [{ ...by, fields: { replaces: `(${id})` } }], isLocal: true });
         await editor({ kind: 'share', ids: [by.id], isDeliberate: true });
       },
