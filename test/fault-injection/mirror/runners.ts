@@ -127,11 +127,14 @@ export class Runner {
 
 export async function startRunners() {
   // The service looks for its child process and its worker beside the running bundle.
-  for (const name of ['mirror.js', 'page-index.js']) {
-    // Another test's process may be using the link.
-    const link = path.join(__dirname, `${name}.${process.pid}`);
-    fs.symlinkSync(path.join(path.dirname(CTX), name), link);
-    fs.renameSync(link, path.join(__dirname, name));
+  // The hub's code is in this test's bundle, or in the one that all tests of a run share.
+  for (const folder of [__dirname, path.resolve('dist-test')]) {
+    for (const name of ['mirror.js', 'page-index.js']) {
+      // Another test's process may be using the link.
+      const link = path.join(folder, `${name}.${process.pid}`);
+      fs.symlinkSync(path.join(path.dirname(CTX), name), link);
+      fs.renameSync(link, path.join(folder, name));
+    }
   }
   const folder = path.join(tempDir('ctx-log'), 'data');
   const engine = await openFileEngine({ folder, warn: () => undefined });
