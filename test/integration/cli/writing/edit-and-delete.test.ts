@@ -244,7 +244,7 @@ describe('editing and deleting (needs a POSIX shell)', () => {
       ['0198a2b4-stripe', (sequence: number) => `#${sequence}`],
       ['0198a2b5-adyen', () => '0198a2b5'],
     ] as const) {
-      await addDecision(id, '--share');
+      await print('add', 'decision', `Use ${id}`, '-m', `${id} is cheap.`, '--id', id, '--share');
       commit(project);
       const reference = name(logOf(hub).length);
       await print('delete', reference);
