@@ -146,7 +146,7 @@ describe('T16: a hub killed during a redaction', function () {
     for (const [at, step] of [MARKED, HALF, PURGED, DONE].entries()) {
       it(`killed when ${step.name}: the next start finishes it`, async () => {
         const id = `leaked-${at}`;
-        await publishEach(target.hub, token, [published(id, TITLE + SECRET)]);
+        await publishEach(target.hub, token, [published(id, `${id} ${TITLE}${SECRET}`)]);
         // A clean shutdown writes the index, which must not contain the redacted text.
         await target.hub.stop();
         target.hub = await target.restart();
@@ -186,7 +186,7 @@ describe('T16: a hub killed during a redaction', function () {
         it(`the ${role} is killed when ${step.name}: its next start finishes it`, async () => {
           const id = `leaked-${at}-${role}`;
           const leader = await whoLeads(nodes);
-          await publishEach(leader.hub, token, [published(id, TITLE + SECRET)]);
+          await publishEach(leader.hub, token, [published(id, `${id} ${TITLE}${SECRET}`)]);
           await sameLogs(nodes);
           const [follower, other] = nodes.filter((node) => node !== leader);
           assert.ok(follower !== undefined && other !== undefined);

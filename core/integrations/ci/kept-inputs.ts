@@ -13,11 +13,23 @@ export function readWorkflow(text: string): Inputs | undefined {
   return document.errors.length === 0 ? toMap(document.toJS()) : undefined;
 }
 
+function readSteps(text: string): Inputs[] {
+  const jobs = Object.values(toMap(readWorkflow(text)?.['jobs']));
+  return jobs.flatMap((value) => toMap(value)['steps']).map(toMap);
+}
+
 /** Finds the inputs of the step that runs one of ctx's jobs. A team may have renamed the job, or added steps. */
 export function readStepInputs(text: string, job: string): Inputs {
-  const jobs = Object.values(toMap(readWorkflow(text)?.['jobs']));
-  const steps = jobs.flatMap((value) => toMap(value)['steps']);
-  return steps.map((step) => toMap(toMap(step)['with'])).find((inputs) => inputs['job'] === job) ?? {};
+  const allInputs = readSteps(text).map((step) => toMap(step['with']));
+  return allInputs.find((inputs) => inputs['job'] === job) ?? {};
+}
+
+const CHECKOUT_ACTION = /^[\w:/.-]*actions\/checkout@[\w./-]+$/;
+
+/** Finds the checkout action that a workflow uses. A team may have pinned it, or its runners may need that version. */
+export function readCheckoutAction(text: string): string | undefined {
+  const actions = readSteps(text).map((step) => String(step['uses']));
+  return actions.find((action) => CHECKOUT_ACTION.test(action));
 }
 
 /** Finds the item of a GitLab file that includes ctx's template. */

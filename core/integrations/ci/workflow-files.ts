@@ -4,7 +4,7 @@ import { isMap, isNode, isScalar, isSeq, parseAllDocuments, stringify, visit } f
 import { HubError } from '../../base/errors';
 import { parseYaml, reportDuplicateKeys } from '../../base/parse-yaml';
 import { toSingleLine } from '../../model/entry/untrusted-text';
-import { keepInputs, readInclude, readStepInputs } from './kept-inputs';
+import { keepInputs, readCheckoutAction, readInclude, readStepInputs } from './kept-inputs';
 
 /** The repository and version that a job installs ctx from. */
 export interface CtxOrigin {
@@ -192,7 +192,7 @@ function formatActionsJob(job: ActionsJob, action: string, options: WorkflowOpti
     `    permissions: { ${permissions} }`,
     `    concurrency: ${options.name}-${job.name}-\${{ github.ref }}`,
     '    steps:',
-    '      - uses: actions/checkout@v7',
+    `      - uses: ${readCheckoutAction(currentText) ?? 'actions/checkout@v7'}`,
     '        with: { persist-credentials: false }',
     `      - uses: ${action}`,
     '        with:',

@@ -144,14 +144,16 @@ describe('ctx ci setup (needs Git)', () => {
       ['repository: $MIRROR', 'strict: true', 'image: our/node:26'],
     ],
   ] as const) {
-    it(`on ${host}, keeps the inputs that it finds, except auto-merge`, async () => {
+    it(`on ${host}, keeps the inputs and the checkout action that it finds, except auto-merge`, async () => {
       const shop = createRepository({});
       const setUp = async (version: string, ...args: string[]): Promise<string> => {
         succeeded(await shop.ctx(['ci', 'setup', '--host', host, '--from', `acme/ctx-hub@${version}`, ...args]));
         return readFile(shop, file);
       };
       const generated = await setUp('v1', '--auto-merge');
-      const edited = generated.replace(anchor, (_, indent: string) => inputs.map((input) => indent + input).join('\n'));
+      const edited = generated
+        .replace(anchor, (_, indent: string) => inputs.map((input) => indent + input).join('\n'))
+        .replaceAll('checkout@v7', 'checkout@0a1b2c3d');
       writeFiles(shop, { [file]: edited.replaceAll('\n', '\r\n') });
 
       const expected = edited.replaceAll('v1', 'v2').replace(/ +auto-merge: true\n/, '');
