@@ -25,7 +25,7 @@ import type { EntryInput } from '../../core/model/context-files/model';
 import { nestInput } from '../../core/model/context-files/nest-body';
 import { parseContext } from '../../core/model/context-files/parse';
 import { checkContent, type EntryType, normalizeContent, getTitle } from '../../core/model/entry/entry';
-import { listQuestionWords } from '../../core/model/entry/mentions';
+import { listQuestionWords } from '../../core/model/entry/mention-questions';
 import { renderUntrustedEntry, toSingleLine } from '../../core/model/entry/untrusted-text';
 import { buildVersionChains } from '../../core/model/entry/version-chains';
 import { findSecret } from '../../core/model/protocol/secret-scanner';

@@ -4,7 +4,6 @@ import { scanBlocks } from '../../base/blocks';
 import { lazy } from '../../base/lazy';
 import { findCodeSpans } from '../fields/code-spans';
 import { blankSpans, findLiteralText } from '../fields/literal-text';
-import { parseEntryText } from '../fields/parse';
 import { getRecordBody, splitDocument } from '../fields/record-content';
 import { findQuotations } from './quotations';
 
@@ -22,12 +21,12 @@ export function listNamesOf(user: string, isUser: (name: string) => boolean): st
 }
 
 /** Matches `@`, and the wide forms of it that East Asian keyboards type. */
-const AT_SIGN = /[@\uFF20\uFE6B]/;
+export const AT_SIGN = /[@\uFF20\uFE6B]/;
 
 export const hasAtSign = (text: string): boolean => AT_SIGN.test(text);
 
 /** Spells text the way user names are spelled: in lowercase, without accents, and without wide forms. */
-const foldLetters = (text: string): string =>
+export const foldLetters = (text: string): string =>
   text
     .replaceAll(/[\uFE6B\uFF10-\uFF19\uFF20-\uFF3A\uFF41-\uFF5A]+/g, (wideText) => wideText.normalize('NFKC'))
     .toLowerCase()
@@ -56,13 +55,14 @@ const ADDRESS = /(?:\b[a-z]{2,12}:\/\/|\bwww\.|\]\()[^\s)]*|(?<![\w@.-])[\w.-]{0
 /** Matches the line break before a table's row. */
 const ROW_START = /\n(?=[ \t]*\|)/;
 
-const getBody = (content: string): string => getRecordBody(content) ?? splitDocument(content).body;
+/** Returns the text without a record's facts and without front matter. */
+export const getBody = (content: string): string => getRecordBody(content) ?? splitDocument(content).body;
 
 /**
  * Lists the paragraphs, headings, list items and table rows that have an `@`, without their comments. Quotations are
  * left out.
  */
-function listParagraphs(text: string): string[] {
+export function listParagraphs(text: string): string[] {
   const ownText = blankSpans(blankSpans(text, findLiteralText(text).spans), findQuotations(text));
   return scanBlocks(text)
     .filter(({ kind }) => kind === 'paragraph' || kind === 'heading')
@@ -70,7 +70,7 @@ function listParagraphs(text: string): string[] {
     .filter(hasAtSign);
 }
 
-function listNamesIn(paragraph: string): string[] {
+export function listNamesIn(paragraph: string): string[] {
   const prose = foldLetters(blankSpans(paragraph, findCodeSpans(paragraph))).replaceAll(ADDRESS, ' ');
   return Array.from(prose.matchAll(getMentionPattern()), ([, name = '']) => name);
 }
@@ -88,46 +88,6 @@ export function listMentions(content: string): string[] {
 /** @param names those that mean the user. See {@link listNamesOf}. */
 export const mentionsUser = (content: string, names: readonly string[]): boolean =>
   listMentions(content).some((name) => names.includes(name));
-
-const CHECKBOX = /^\[[ x-]\]/i;
-const getWordPattern = lazy(() => /[\p{L}\p{N}]+/gu);
-
-/**
- * Lists the words of each paragraph that mentions one of these names. A checkbox and the entry's status aren't words
- * of the question, even if they are in its paragraph.
- */
-export function listQuestionWords(content: string, names: readonly string[]): ReadonlySet<string>[] {
-  if (!hasAtSign(content)) return [];
-  const text = getBody(content);
-  const statusSpans = parseEntryText(text)
-    .findAll('status')
-    .filter(({ value }) => !hasAtSign(value))
-    .map(({ span }) => span);
-  return listParagraphs(blankSpans(text, statusSpans))
-    .filter((paragraph) => listNamesIn(paragraph).some((name) => names.includes(name)))
-    .map((paragraph) => new Set(foldLetters(paragraph.replace(CHECKBOX, '')).match(getWordPattern())));
-}
-
-/** Finds the first paragraph of a note that mentions a name. */
-export const findMentioningParagraph = (text: string, name: string): string | undefined =>
-  listParagraphs(text)
-    .find((paragraph) => listNamesIn(paragraph).includes(name))
-    ?.trim();
-
-/** Finds the first paragraph below an entry's title that mentions a name. */
-export const findQuestion = (content: string, name: string): string | undefined =>
-  findMentioningParagraph(getRecordBody(content) ?? content.replace(/^.*/, ''), name);
-
-/** Matches an `@` and the rest of its word, which may be an address. */
-const AT_WORD = /(?<!\S)\S*?[@\uFF20\uFE6B]\S*/g;
-
-/** Finds the `@` with which a paragraph first mentions a name. */
-export function findMentionOffset(paragraph: string, name: string): number | undefined {
-  for (const { 0: word, index } of paragraph.matchAll(AT_WORD)) {
-    if (listNamesIn(word).includes(name)) return index + word.search(AT_SIGN);
-  }
-  return undefined;
-}
 
 /**
  * Finds the mention that is being typed at the end of a line.

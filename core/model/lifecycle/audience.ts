@@ -2,7 +2,7 @@
 
 import { asksMentionedUsers } from '../entry/backlog';
 import { type DoneMentions, isDone, type MentionId } from '../entry/done-mentions';
-import { findQuestion, listQuestionWords } from '../entry/mentions';
+import { findQuestion, listQuestionWords } from '../entry/mention-questions';
 import { isNoteBy, type Note } from '../entry/notes';
 import { isRepositoryClient } from '../entry/untrusted-text';
 import type { Lifecycle, Version } from './lifecycle';

@@ -2,7 +2,7 @@
 
 import { findFencedCode, startsWithFence } from '../../base/code-fence';
 import { removeColorCodes } from '../../base/color-codes';
-import { findMentioningParagraph, findMentionOffset } from '../../model/entry/mentions';
+import { findMentioningParagraph, findMentionOffset } from '../../model/entry/mention-questions';
 import type { ReplyText } from '../../model/entry/notes';
 import { CALLOUT_MARKER, findQuotations } from '../../model/entry/quotations';
 import { toSingleLine } from '../../model/entry/untrusted-text';
