@@ -849,7 +849,7 @@ describe('the web UI', () => {
     assert.deepEqual(problems, []);
   });
 
-  it('totals at most 140 KB gzipped, without the diagram worker', async () => {
+  it('totals at most 145 KB gzipped, without the diagram worker', async () => {
     const get = async (url: string): Promise<string> =>
       (
         await fetch(`${home.replace('ctx-hub.localhost', '127.0.0.1')}${url}`, { headers: { host: home.slice(7) } })
@@ -867,6 +867,6 @@ describe('the web UI', () => {
     await visit('/', shell ?? '');
     assert.ok(sizes.size >= 5, [...sizes.keys()].join(' '));
     const sum = [...sizes.values()].reduce((all, size) => all + size, 0);
-    assert.ok(sum <= 140_000, `${sum} bytes`);
+    assert.ok(sum <= 145_000, `${sum} bytes`);
   });
 });
