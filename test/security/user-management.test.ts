@@ -163,7 +163,7 @@ onEachLayout('people', (layout) => {
     const made = await machines[0].run('.', 'hub', 'invite', friend, '--json');
     assert.equal(made.code, 0, made.stderr);
     assert.equal((await guest.run('.', 'join', (JSON.parse(made.stdout) as { line: string }).line)).code, 0);
-    const lines = await Promise.all([invited(first(), name), invited(last(), name)]);
+    const lines = await Promise.all([first(), last()].map((hub) => invited(hub, name, '--role', 'operator')));
     const machineTokens = await Promise.all([...machines, guest].map(tokenOf));
     const openLines = lines.map((line) => {
       const { code, trust } = parseInvitation(line);
