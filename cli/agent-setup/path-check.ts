@@ -5,6 +5,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { shellQuote } from '../../core/base/shell-quote';
 import type { Agent } from '../../core/client/agent-files/agent-configs';
+import { findRecentNode } from '../../core/machine/files/node-on-path';
 import { ctxHome, type Env, findCommand, isWindows, userHome } from '../../core/machine/files/platform';
 import { readSmallFile } from '../../core/machine/files/regular-file';
 
@@ -71,7 +72,7 @@ function suggestFix(env: Env): string {
     `${sudoPrefix}ln -s ${shellQuote(linkTarget)} ${shellQuote(path.join(linkDir, name))}`;
 
   const commands: string[] = [];
-  const needsNode = program !== launcher && findCommand('node', env) === undefined;
+  const needsNode = program !== launcher && findRecentNode(env) === undefined;
   if (needsNode) commands.push(formatLinkCommand(process.execPath, 'node'));
   commands.push(formatLinkCommand(program, 'ctx'));
   return `Run: ${commands.join(' && ')}`;

@@ -85,8 +85,10 @@ describe('the configuration written by ctx agent --install (needs a POSIX shell)
   it('triggers an immediate warning with a working fix if ctx is not on the PATH', async () => {
     const bin = path.join(project.env['HOME'] ?? '', '.local/bin');
     fs.mkdirSync(bin, { recursive: true });
-    for (const nodes of [withNode, '/nowhere']) {
-      const PATH = [nodes, bin, '/bin'].join(path.delimiter);
+    const withOldNode = tempDir('ctx-path');
+    fs.writeFileSync(path.join(withOldNode, 'node'), '#!/bin/sh\necho v22.0.0\n', { mode: 0o755 });
+    for (const nodes of [withNode, withOldNode, '/nowhere']) {
+      const PATH = [bin, nodes, '/bin'].join(path.delimiter);
       const { stderr } = succeeded(await ctx(PATH, ['agent', '--install', '--client', ...CLIENTS]));
       const [, cure = ''] = /agents cannot start ctx because it is not on your PATH\. Run: (.*)$/m.exec(stderr) ?? [];
       assert.notEqual(cure, '', stderr);
