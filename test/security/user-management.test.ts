@@ -171,7 +171,7 @@ onEachLayout('people', (layout) => {
     });
     const registering = await openSession({ address: first().address, token: machineTokens[0] ?? '' });
     const { token: projectToken } = await registering.request({ kind: 'register', project: 'web' }, 'registered');
-    const tokens = [...machineTokens, ...openLines, withTrust(projectToken, parseInvitation(lines[0]).trust)];
+    const tokens = [...machineTokens, ...openLines, withTrust(projectToken, parseInvitation(lines[0] ?? '').trust)];
     const open = await Promise.all(
       layout().hubs.flatMap(({ address }) =>
         tokens.map((token) =>
