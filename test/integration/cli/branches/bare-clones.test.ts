@@ -34,9 +34,12 @@ describe('worktrees of a bare clone or a submodule (needs Git)', () => {
   before(async function () {
     if (!hasGit) this.skip();
     hub = await startHub();
+  });
+  beforeEach(async () => {
     seed = await newProject('seed');
     git(seed, 'init', '-q');
-    commit(seed);
+    // Each test needs a history of its own, or the hub would take its repository for a fork.
+    commit(seed, seed.dir);
   });
   after(async () => {
     await (hub as HubProcess | undefined)?.stop();
