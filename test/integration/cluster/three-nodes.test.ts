@@ -92,7 +92,7 @@ story('a cluster of three', () => {
   it('rejects an invalid entry on the receiving node, before it reaches any Raft log', async () => {
     const open = await Promise.all(cluster.nodes.map(session));
     for (const [at, connection] of open.entries()) {
-      const bad = { ...published(`bad-${at}`), content: `Refused at node ${at}\n` };
+      const bad = { ...published(`wrong-${at}`), content: `Refused at node ${at}\n` };
       const results = await connection.publish([bad, published(`good-${at}`)]);
       assert.deepEqual(
         results.map((result) => ('error' in result ? result.error.code : result.id)),
@@ -102,7 +102,7 @@ story('a cluster of three', () => {
     for (const { dataDir } of cluster.nodes) {
       const raftLog = (): string => textIn(path.join(dataDir, 'raft', 'log'));
       await until('what is good is there', () => raftLog().includes('good-2'));
-      assert.ok(!raftLog().includes('bad-'), `a refused entry is in the Raft log of ${dataDir}`);
+      assert.ok(!raftLog().includes('wrong-'), `a refused entry is in the Raft log of ${dataDir}`);
     }
   });
 
