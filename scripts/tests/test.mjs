@@ -1,4 +1,4 @@
-// `npm test`: runs the quick tests in a minute. It works in a fresh clone, doesn't require root, and installs nothing
+// `npm test`: runs the quick tests in two minutes. It works in a fresh clone, doesn't require root, and installs nothing
 // outside the checkout. usage.mjs lists the ways to choose other tests.
 
 import { build, checkNode, ensureTestPackages } from '../prepare.mjs';
