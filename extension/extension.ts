@@ -196,7 +196,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
     void offerOneFileOnBranch(app, project);
   });
   rules.workspace.onDidChange(() => feed.reloadReadStates());
-  shutDown = () => Promise.all([projects.close(), languageService.close()]);
+  shutDown = () => Promise.all([feed.flush(), projects.close(), languageService.close()]);
   watchLocalHub(app);
 
   const handleUri = (uri: vscode.Uri): void => {

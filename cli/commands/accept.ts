@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { pluralize } from '../../core/base/units';
-import { findUnreadReplies, markAnswersRead } from '../../core/client/catalog/user-feed';
+import { findUnreadReplies, saveReadPositions } from '../../core/client/catalog/user-feed';
 import type { StepResult } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
 import { createPrompter, type InputFlags } from '../../core/machine/terminal/prompts';
@@ -12,6 +12,7 @@ import { keepNewestNotes } from '../../core/model/entry/notes';
 import { getAcceptanceLabel } from '../../core/model/entry/stage-notes';
 import { chooseWording } from '../../core/model/entry/wording';
 import { capitalize } from '../../core/model/fields/labels';
+import { toPositions } from '../../core/model/lifecycle/audience';
 import { IDENTIFIER_HELP } from '../common/entry-options';
 import { addCommand, printResult, sanitizeTitle } from '../common/output';
 import { getTerminalStyle } from '../common/terminal-style';
@@ -43,7 +44,7 @@ async function showUnreadReplies({ catalog }: Checkout, id: string, flags: Input
 
   const prompter = createPrompter(flags, io);
   if (prompter === undefined) return;
-  await markAnswersRead(catalog.reader, io.env, notes);
+  await saveReadPositions(catalog.reader, io.env, toPositions(entry, notes, 'read'));
   if (!(await prompter.confirm('Accept it anyway?'))) throw new HubError('usage', 'Nothing was accepted.');
 }
 

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { HubError, onHubError } from '../../core/base/errors';
 import { shellCommand } from '../../core/base/shell-quote';
 import type { Catalog } from '../../core/client/catalog/catalog';
-import { findProject } from '../../core/client/project/project-directory';
+import { findProject, type ProjectPaths } from '../../core/client/project/project-directory';
 import { requireReadableProject, requireSearchScope } from '../../core/client/setup/reader-project';
 import type { PagePlace } from '../../core/documents/guides/guide';
 import { type ParsedGuideLink, parseGuideLink } from '../../core/documents/guides/guide-link';
@@ -12,7 +12,12 @@ import { isPage } from '../../core/documents/guides/page-names';
 import { userHome } from '../../core/machine/files/platform';
 import type { FoundEntry } from '../../core/machine/lookup/find-entry';
 import { getNoteNoun } from '../../core/model/entry/notes';
-import { describeRenumberedLink, type LinkedHub, parseEntryLink } from '../../core/model/protocol/entry-link';
+import {
+  describeRenumberedLink,
+  type LinkedHub,
+  listLinkIds,
+  parseEntryLink,
+} from '../../core/model/protocol/entry-link';
 import { parseGuideId, parseSectionReference } from '../../core/reading/page/section-reference';
 import { type EntryView, getNewestSequence } from '../../core/reading/view/entry-view';
 import { createOncePrinter, createProgressPrinter, openCatalog } from '../common/open-catalog';
@@ -27,6 +32,7 @@ type IoContext = Pick<CommandContext, 'io'>;
 interface LookupContext extends IoContext {
   /** See {@link syncBeforeRead}. */
   readonly willWrite?: boolean | undefined;
+  readonly beforeSync?: ((paths: ProjectPaths) => Promise<void>) | undefined;
 }
 
 interface ResolvedEntry extends FoundEntry, Pick<PagePlace, 'heading'> {
@@ -101,8 +107,12 @@ async function findEntry(
  * `rule:no-console`. Syncs first, and works outside a project.
  * @throws HubError `usage` if several entries match, `bad_data` if none does
  */
-export async function resolveEntry(reference: string, { io, willWrite }: LookupContext): Promise<ResolvedEntry> {
+export async function resolveEntry(
+  reference: string,
+  { io, willWrite, beforeSync }: LookupContext,
+): Promise<ResolvedEntry> {
   const paths = await requireReadableProject(io.cwd, io.env, createNoticePrinter(io));
+  await beforeSync?.(paths);
   const reader = await syncBeforeRead(paths, io, { willWrite });
   const catalog = await openCatalog(paths, io, { reader, needsLineNumbers: true });
   return (await findEntry(catalog, reference, { io, willWrite })) ?? rejectUnknownId(catalog, reference, { io });
@@ -166,13 +176,16 @@ export async function resolveEntryOrGuide(
 }
 
 /** Like {@link resolveEntry}, but also accepts a link, which asks for the newest version on any joined hub. */
-export async function resolveEntryOrLink(reference: string, { io, willWrite }: LookupContext): Promise<ResolvedEntry> {
+export async function resolveEntryOrLink(reference: string, context: LookupContext): Promise<ResolvedEntry> {
   const link = parseEntryLink(reference);
-  if (link === undefined) return resolveEntry(reference, { io, willWrite });
-  const linkedContext = await enterLinkedProject(link, { io });
-  const resolved = await resolveEntry(String(link.sequence), { ...linkedContext, willWrite });
+  if (link === undefined) return resolveEntry(reference, context);
+  const resolved = await resolveEntry(String(link.sequence), {
+    ...context,
+    ...(await enterLinkedProject(link, context)),
+  });
   const { id, first_id: firstId } = resolved.version ?? resolved.entry;
-  if (link.id !== undefined && link.id !== id && link.id !== firstId)
+  const numbered = await resolved.catalog.getVersion(link.sequence);
+  if (link.id !== undefined && ![id, firstId, ...(numbered ? listLinkIds(numbered) : [])].includes(link.id))
     throw new HubError('bad_data', describeRenumberedLink(link.sequence), { advice: `Try: ctx show ${link.id}` });
   return { ...resolved, version: undefined, heading: link.heading };
 }

@@ -154,7 +154,7 @@ function formatAuthorColumn(item: ReceivedView, style: TerminalStyle): string {
 function formatItems(
   items: readonly ReceivedView[],
   names: readonly string[],
-  { reader, hasMention }: UserFeed,
+  { reader, hasMention }: Pick<UserFeed, 'reader' | 'hasMention'>,
   style: TerminalStyle,
 ): { readonly item: ReceivedView; readonly text: string }[] {
   const rows = items.map((item, index): FeedRow => {
@@ -236,7 +236,7 @@ function shortenToQuestion(mention: Mention, entry: ReceivedView, style: Termina
 export function formatMentions(
   mentioned: readonly MentionedEntry[],
   names: readonly string[],
-  page: UserFeed,
+  page: Pick<UserFeed, 'reader'>,
   style: TerminalStyle,
 ): string {
   const entries = mentioned.map(({ entry }) => entry);

@@ -24,10 +24,9 @@ import {
 } from '../../core/client/setup/reader-project';
 import { formatLocalDay } from '../../core/model/context-files/entry-input';
 import { ENTRY_KINDS } from '../../core/model/entry/entry-kind';
-import { getNoteNoun, keepNewestNotes } from '../../core/model/entry/notes';
-import { isChangedRule, isMentionRead } from '../../core/model/entry/read-mark';
+import { keepNewestNotes } from '../../core/model/entry/notes';
+import { isChangedRule } from '../../core/model/entry/read-mark';
 import { formatTimeAgo } from '../../core/model/entry/stage-notes';
-import { type Mention, quoteMention } from '../../core/model/lifecycle/audience';
 import type { HideNotice } from '../../core/model/protocol/responses';
 import { toReleasedText, toFeedJson, toFlagJson, toRepliesJson } from '../../core/reading/view/entry-json';
 import type { EntryQuery } from '../../core/reading/view/entry-query';
@@ -50,6 +49,7 @@ import {
   formatMentions,
   formatReplies,
 } from './feed-text';
+import { toMentionJson } from './mention-json';
 import { SUMMARIES } from './summaries';
 
 interface FeedOptions extends JsonFlag, FilterOptions {
@@ -82,18 +82,18 @@ function toRepliedJson({ entry, replies }: UserFeed['replied'][number]): object 
   return { id, type, origin, sequence, number, title, ...toRepliesJson(keepNewestNotes(replies)) };
 }
 
-function toMentionedJson({ entry, mentions }: MentionedEntry, { readMark }: UserFeed): object {
+function toMentionedJson({ entry, mentions }: MentionedEntry): object {
   const { id, type, origin, sequence, number } = entry;
   const { title } = toReleasedText(entry);
-  const toJson = (mention: Mention): object => ({
-    sequence: mention.sequence,
-    in: mention.note === undefined ? 'entry' : getNoteNoun(mention.note),
-    client: mention.client,
-    at: mention.at,
-    text: quoteMention(mention, entry) ?? title,
-    unread: !isMentionRead(mention, entry, readMark),
-  });
-  return { id, type, origin, sequence, number, title, mentions: mentions.map(toJson) };
+  return {
+    id,
+    type,
+    origin,
+    sequence,
+    number,
+    title,
+    mentions: mentions.map((mention) => toMentionJson(mention, entry)),
+  };
 }
 
 /** Lists the imports that are shown as one line. The entries of a small import have rows of their own instead. */
@@ -107,9 +107,9 @@ const listSummarizedImports = ({ imports }: UserFeed): UserFeed['imports'] =>
 const listOtherEntries = ({ entries, mentioned }: UserFeed): readonly ReceivedView[] =>
   entries.filter((entry) => !mentioned.some((other) => other.entry.sequence === entry.sequence));
 
-const hasNews = ({ entries, answers, replied, mentioned, readMark }: UserFeed): boolean =>
+const hasNews = ({ entries, answers, replied, mentioned }: UserFeed): boolean =>
   entries.length + answers.length + replied.length > 0 ||
-  mentioned.some(({ entry, mentions }) => mentions.some((mention) => !isMentionRead(mention, entry, readMark)));
+  mentioned.some(({ mentions }) => mentions.some(({ isRead }) => isRead !== true));
 
 const isEmpty = (page: UserFeed): boolean =>
   !hasNews(page) && page.backlogEntries.length + listSummarizedImports(page).length === 0;
@@ -246,7 +246,7 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
         answers: answers.map(toAnswerJson),
         replies: page.replied.map(toRepliedJson),
         more_replies: page.hasMoreReplies,
-        mentions: page.mentioned.map((mentioned) => toMentionedJson(mentioned, page)),
+        mentions: page.mentioned.map(toMentionedJson),
         more_mentions: page.hasMoreMentions,
         ...(hidden.length > 0 && { hidden }),
       }),
@@ -277,11 +277,12 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
 const HELP = `
 Shows unread entries, newest first, the replies for you, the flags on your
 entries and rules, and the answers to your flags. In a terminal, they then count
-as read, here and in the editor. Piped output, --json and --markdown leave them
-unread.
+as read, here and in the editor, and replies also on your other machines and in
+the web UI. Piped output, --json and --markdown leave them unread.
 
 An entry, reply or flag that says @ and your name is listed until you reply or
-run --done, for at most 30 days. Done applies on all of your machines.
+run --done, for at most 30 days. Done applies on all of your machines. If a new
+mention arrives meanwhile, --done prints it and leaves it open.
 
 With --since, shows what the hub received in that time, whether or not you have
 read it. An import of many old entries takes one line.

@@ -174,7 +174,7 @@ async function runFlag(
     throw new HubError(cause.code, "This rule isn't on the hub, so it can't be flagged.", { cause, advice });
   };
   await checkout
-    .flag({ origin, type, id }, flagChange, reason)
+    .flag({ origin, type, id, first_id: entry.first_id }, flagChange, reason)
     .catch(onHubError(explainMissingRule, 'invalid'))
     .catch(onHubError(explainNeedForProject, 'config'))
     .catch(

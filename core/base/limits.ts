@@ -11,6 +11,8 @@ export const MAX_BATCH_ENTRIES = 64;
 export const MAX_MARK_IDS = 256;
 /** The maximum number of IDs in the `versions_and` filter of a `sync` request. */
 export const MAX_SYNC_IDS = 256;
+/** The maximum number of IDs in a `notes_check` request. */
+export const MAX_CHECKED_NOTES = 500;
 /** The maximum length of a mark's reason, in characters. */
 export const MAX_REASON_LENGTH = 1_000;
 /** The maximum length of a reply, in characters. */

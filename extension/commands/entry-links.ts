@@ -11,6 +11,7 @@ import { getTitle } from '../../core/model/entry/entry';
 import { toPlainTitle } from '../../core/model/entry/untrusted-text';
 import {
   describeRenumberedLink,
+  listLinkIds,
   encodeLinkPart,
   formatEntryLink,
   parseEntryLink,
@@ -114,7 +115,7 @@ export async function openSentLink(app: App, uri: vscode.Uri): Promise<void> {
 
   const catalog = (await findReader(app.projects, paths.root))?.openCatalog();
   const version = await catalog?.getVersion(link.sequence).catch(onHubError(() => undefined));
-  if (version !== undefined && link.id !== undefined && version.id !== link.id)
+  if (version !== undefined && link.id !== undefined && !listLinkIds(version).includes(link.id))
     return showWarning(describeRenumberedLink(link.sequence));
   const entry = catalog && version && (await findHistory(catalog, version))?.entry;
 

@@ -1,13 +1,25 @@
 /** Done, which takes an entry's mentions off "For you" without a reply. */
 
-import { showSuccess } from '../common/vscode-helpers';
+import { toPlainTitle } from '../../core/model/entry/untrusted-text';
+import { showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
 import type { SelectedEntry } from '../feed/entry-actions';
 import { readEntry } from '../feed/entry-reader';
+import type { Undoable } from '../feed/pending-moves';
 import type { App } from './app';
+
+const MAX_TITLE_LENGTH = 60;
+
+function offerUndo(title: string, { undo }: Undoable): void {
+  const run = async (): Promise<void> => {
+    if (!(await undo())) await showWarning('Done can only be undone for ten seconds. You can still reply.');
+  };
+  void showInfo(`Done with "${toPlainTitle(title, MAX_TITLE_LENGTH)}".`, { title: 'Undo', run });
+}
 
 export async function markDone({ projects, feed }: App, { source, entry }: SelectedEntry): Promise<void> {
   // A page may name an earlier version than the feed does.
   const page = await readEntry(projects, { ...entry, source });
-  const hadMentions = await feed.markDone(page?.shared?.newest ?? entry);
-  showSuccess(hadMentions ? 'Done' : 'No mention waits for you on this entry');
+  const done = await feed.markDone(page?.shared?.newest ?? entry);
+  if (done === undefined) showSuccess('No mention waits for you on this entry');
+  else offerUndo(page?.shared?.entry.title ?? 'this entry', done);
 }

@@ -10,32 +10,33 @@ import { SerialQueue } from '../../core/base/serial-queue';
 import { listHideNotices, loadReadMark, markHideNotices } from '../../core/client/cache/read-marks';
 import {
   KnownArrivals,
-  markAnswersRead,
   markAsRead,
   markManyAsRead,
-  markMentionsDone,
   markReadUpTo,
+  saveDonePositions,
+  saveReadPositions,
   undoMarking,
 } from '../../core/client/catalog/user-feed';
 import { gather } from '../../core/machine/files/gather';
 import { entryKey, type EntryName } from '../../core/model/entry/entry';
+import type { ConversationPositions } from '../../core/model/entry/positions';
 import { type ArrivedEntry, EVERYTHING_READ, type ReadMark } from '../../core/model/entry/read-mark';
-import type { Mention } from '../../core/model/lifecycle/audience';
 import type { HideNotice } from '../../core/model/protocol/responses';
 import { coalesce } from '../common/coalesce';
 import { toMessageText } from '../common/safe-text';
 import { throttle } from '../common/throttle';
-import { setContext } from '../common/vscode-helpers';
+import { setContext, showError } from '../common/vscode-helpers';
 import { computeFeedState, getCachedNotice, getOfflineReason, isSending } from '../project/connection-status';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import type { SourceId } from './entry-actions';
 import { type FeedFilter, SHOW_ALL } from './feed-filter';
-import type { FeedModel } from './feed-model';
+import type { FeedModel, Moves } from './feed-model';
 import { EMPTY_PAGE, type FeedPage, loadFeedPage, loadUnread } from './feed-page';
 import type { FeedView } from './feed-view';
 import { findLivePosition, ForYouNotifier } from './for-you-notifier';
 import { toHiddenRow } from './needs-you-items';
+import { PendingMoves, type Undoable } from './pending-moves';
 import type { LoadedReadState } from './read-state';
 import { type ReadServices, ReadTracker } from './read-tracker';
 import { UnsharedSearch, type UnsharedServices } from './unshared-search';
@@ -60,6 +61,9 @@ interface ProjectFeed {
   readonly close: () => void;
 }
 
+const saveRead = ({ paths }: Project, positions: readonly ConversationPositions[]): Promise<void> =>
+  saveReadPositions(paths, process.env, positions);
+
 export class FeedController {
   private readonly model: FeedModel;
   private readonly feeds = new Map<Project, ProjectFeed>();
@@ -67,6 +71,9 @@ export class FeedController {
   /** The user's hidden entries that are still under "For you". */
   private readonly hideNotices = new Map<Project, readonly HideNotice[]>();
   private readonly notifier: ForYouNotifier;
+  private readonly pendingMoves: PendingMoves;
+  /** Set while an action that can be undone is marking entries. */
+  private undoableMoves: Moves[] | undefined;
   private readonly livePositions = new WeakMap<Project, number | undefined>();
   private readonly loadErrors = new Map<Project, string>();
   /** The projects whose page was loaded after their read mark, so that their unread entries are known. */
@@ -89,6 +96,11 @@ export class FeedController {
   ) {
     this.model = view.model;
     this.notifier = new ForYouNotifier(services.log, () => this.reloadReadStates());
+    this.pendingMoves = new PendingMoves(
+      this.model,
+      () => this.showUnread(),
+      (error) => void showError(getErrorMessage(error)),
+    );
     this.unsharedSearch = new UnsharedSearch(projects, services, () => this.showState());
     const hidden = services.workspaceState.get<string[]>(HIDDEN_PROJECTS_KEY, []);
     this.model.setFilter({ ...SHOW_ALL, hidden });
@@ -138,28 +150,33 @@ export class FeedController {
   async markRead(version: Pick<EntryName, 'origin' | 'id'>, lastNote?: number): Promise<boolean> {
     this.model.holdUnreadRows();
     const marked = this.model.markRead([version]);
-    const answers = this.model.markAnswersRead([version], lastNote);
     const wasUnread = marked.size > 0;
     await Promise.all([
+      this.moveReadPositions(this.model.findReadMoves([version], lastNote)),
       this.saveAsRead(marked, ({ paths }, entries) => markAsRead(paths, process.env, entries)),
-      this.saveAsRead(answers, ({ paths }, read) => markAnswersRead(paths, process.env, read)),
     ]);
     return wasUnread;
   }
 
   /**
    * Takes the mentions on an entry off "For you", on all of the user's machines.
-   * @returns whether it had any
+   * @returns undefined if it had none
    */
-  async markDone(version: Pick<EntryName, 'origin' | 'id'>): Promise<boolean> {
+  async markDone(version: Pick<EntryName, 'origin' | 'id'>): Promise<Undoable | undefined> {
     const reading = this.markRead(version);
-    const marked = this.model.markDone(version);
-    const save = async ({ name, paths }: Project, mentions: readonly Mention[]): Promise<void> => {
-      const error = await markMentionsDone(paths, process.env, mentions);
+    const moves = this.model.findDoneMoves(version);
+    const save = async ({ name, paths }: Project, positions: readonly ConversationPositions[]): Promise<void> => {
+      const error = await saveDonePositions(paths, process.env, positions);
       if (error !== undefined) this.services.log.info(`${name}: Done is sent with the next sync. ${error.problem}`);
     };
-    await Promise.all([reading, this.saveAsRead(marked, save)]);
-    return marked.size > 0;
+    const done = moves.size === 0 ? undefined : this.pendingMoves.add([moves], () => this.saveMoves(moves, save));
+    await reading;
+    return done;
+  }
+
+  /** Stores what the user could still undo. */
+  flush(): Promise<void> {
+    return this.pendingMoves.flush();
   }
 
   /** Takes hidden entries off "For you". */
@@ -211,14 +228,14 @@ export class FeedController {
   async markAllRead(lastSequences = this.model.lastSequences): Promise<void> {
     this.view.releaseRows();
     // Answers and replies can be later in the log than the last entry.
-    const answers = this.model.markAnswersRead(this.model.forYouRows.map(({ entry }) => entry));
+    const moves = this.model.findReadMoves(this.model.forYouRows.map(({ entry }) => entry));
     // So can a mention in an entry that the subscription leaves out.
     const asking = this.model.forYouRows.filter(({ mentions }) => mentions !== undefined);
     const mentioned = this.model.markRead(asking.map(({ entry }) => entry));
     for (const { id } of this.projects.readers) this.model.markReadUpTo(id, lastSequences.get(id) ?? 0);
     await Promise.all([
       ...this.projects.readers.map((project) => this.markHidesRead(project)),
-      this.saveAsRead(answers, ({ paths }, read) => markAnswersRead(paths, process.env, read)),
+      this.moveReadPositions(moves),
       this.saveAsRead(mentioned, ({ paths }, entries) => markAsRead(paths, process.env, entries)),
       this.saveAsRead(lastSequences, ({ paths }, sequence) => markReadUpTo(paths, process.env, sequence)),
     ]);
@@ -226,18 +243,28 @@ export class FeedController {
 
   /**
    * Runs `markEntries`, which marks entries as read.
-   * @returns a function that makes those entries unread again, or undefined if all were read already
+   * @returns undefined if all were read already
    */
-  async makeUndoable(markEntries: () => Promise<unknown>): Promise<(() => Promise<void>) | undefined> {
+  async makeUndoable(markEntries: () => Promise<unknown>): Promise<Undoable | undefined> {
     const before = await this.loadReadMarks();
-    await markEntries();
+    const moves: Moves[] = [];
+    let pending: Undoable | undefined;
+    this.undoableMoves = moves;
+    await markEntries().finally(() => {
+      this.undoableMoves = undefined;
+      if (moves.length > 0) pending = this.pendingMoves.add(moves, (move) => this.saveMoves(move, saveRead));
+    });
     const after = await this.loadReadMarks();
-    if (isDeepStrictEqual(before, after)) return undefined;
-    const undo = ({ id, paths }: Project, oldMark: ReadMark): Promise<void> => {
-      const newMark = after.get(id) ?? oldMark;
-      return undoMarking(paths, process.env, oldMark, newMark);
+    if (isDeepStrictEqual(before, after)) return pending;
+
+    const undoMark = ({ id, paths }: Project, oldMark: ReadMark): Promise<void> =>
+      undoMarking(paths, process.env, oldMark, after.get(id) ?? oldMark);
+    const undo = async (): Promise<boolean> => {
+      if ((await pending?.undo()) === false) return false;
+      await this.saveAsRead(before, undoMark);
+      return true;
     };
-    return () => this.saveAsRead(before, undo);
+    return { undo, expired: pending?.expired ?? new Promise(() => undefined) };
   }
 
   /** Call this when the rules change, because a followed rule is unread only if it has an update. */
@@ -429,6 +456,21 @@ export class FeedController {
       if (mark !== undefined) marks.set(id, { upTo: mark.upTo, beyond: mark.beyond });
     }
     return marks;
+  }
+
+  private async moveReadPositions(moves: Moves): Promise<void> {
+    if (moves.size === 0) return;
+    if (this.undoableMoves === undefined) return this.saveMoves(moves, saveRead);
+    this.undoableMoves.push(moves);
+    this.model.setPending(moves, true);
+  }
+
+  private saveMoves(
+    moves: Moves,
+    save: (project: Project, positions: readonly ConversationPositions[]) => Promise<void>,
+  ): Promise<void> {
+    this.model.applyMoves(moves);
+    return this.saveAsRead(moves, save);
   }
 
   private saveManyAsRead(marked: ReadonlyMap<SourceId, readonly ArrivedEntry[]>): Promise<void> {

@@ -15,23 +15,20 @@ import { isDeepStrictEqual } from 'node:util';
 import type { FlagAnswer, MentionedEntry, RepliedEntry } from '../../core/client/catalog/catalog';
 import { entryKey, type EntryName } from '../../core/model/entry/entry';
 import type { Note } from '../../core/model/entry/notes';
+import { type ConversationPositions, PositionList } from '../../core/model/entry/positions';
 import {
   ANONYMOUS_READER,
   type ArrivedEntry,
   createUnreadTest,
   EVERYTHING_READ,
   type FeedReader,
-  getAnswerKey,
   getFeedSequence,
-  isAnswerUnread,
   isChangedRule,
-  isMentionRead,
   isOwnShare,
-  listReadAnswers,
   mergeReadMarks,
   type ReadMark,
 } from '../../core/model/entry/read-mark';
-import type { Mention } from '../../core/model/lifecycle/audience';
+import { applyPositions, listReadPositions, type Mention, toPositions } from '../../core/model/lifecycle/audience';
 import { getImportKey } from '../../core/model/lifecycle/news';
 import type { ReceivedView } from '../../core/reading/view/entry-view';
 import { MAX_UNREAD_COUNT } from '../project/connection-status';
@@ -152,6 +149,9 @@ export interface FeedReadState {
     Record<'followedProjects' | 'changedRules', readonly string[]>;
 }
 
+/** The positions that one action of the user moves, for each source. */
+export type Moves = ReadonlyMap<SourceId, readonly ConversationPositions[]>;
+
 /** What the model knows about one of the window's projects. */
 interface FeedSource {
   readonly page: FeedPage;
@@ -244,6 +244,8 @@ export class FeedModel {
   private readonly importLimits = new Map<string, number>();
   private readonly groupLimits = new Map<string, number>();
   private readonly unreadTests = new Map<SourceId, (entry: ArrivedEntry) => boolean>();
+  /** The feed shows these, but they aren't stored yet, because the user may still undo them. */
+  private readonly pendingMoves = new Set<Moves>();
   private countedUnread: readonly CountedEntry[] | undefined;
   private sortedUnread: readonly EntryStub[] | undefined;
   private unloadedEntries: readonly CountedEntry[] | undefined;
@@ -503,8 +505,8 @@ export class FeedModel {
       const loaded = page.items.filter((item): item is ReceivedView => !isImport(item));
       const pageEntries = [...loaded, ...page.unloaded, ...page.unread].filter(isNamed);
       // Another project's task is never unread, but it may mention the user.
-      const asking = mentioned.filter(({ entry, mentions }) =>
-        mentions.some((mention) => mention.note === undefined && !isMentionRead(mention, entry, mark)),
+      const asking = mentioned.filter(({ mentions }) =>
+        mentions.some((mention) => mention.note === undefined && mention.isRead !== true),
       );
       const matches = [...pageEntries.filter(isUnread), ...asking.map(({ entry }) => entry).filter(isNamed)];
       const entries = new Map(matches.map((entry) => [entryKey(entry), entry]));
@@ -517,45 +519,41 @@ export class FeedModel {
   }
 
   /**
-   * Marks the answers and replies on these entries as read.
+   * Finds what reading these entries' mentions, answers and replies would move.
    * @param lastSequence leaves the later ones unread
-   * @returns for each source, those that were unread in it
    */
-  markAnswersRead(
-    versions: readonly Pick<EntryName, 'origin' | 'id'>[],
-    lastSequence = Infinity,
-  ): ReadonlyMap<SourceId, readonly Pick<Note, 'sequence'>[]> {
+  findReadMoves(versions: readonly Pick<EntryName, 'origin' | 'id'>[], lastSequence = Infinity): Moves {
     const keys = new Set(versions.map(entryKey));
-    const marked = new Map<SourceId, readonly Pick<Note, 'sequence'>[]>();
-    for (const [id, { mark, answers, replied, mentioned }] of this.sources) {
-      const notes: Pick<Note, 'sequence'>[] = answers.filter(({ entry }) => keys.has(entryKey(entry)));
-      for (const { entry, replies } of replied) {
-        if (keys.has(entryKey(entry))) notes.push(...replies);
-      }
-      for (const { entry, mentions } of mentioned) {
-        if (keys.has(entryKey(entry))) notes.push(...mentions.filter(({ note }) => note !== undefined));
-      }
-      const matches = notes.filter((note) => note.sequence <= lastSequence && isAnswerUnread(note, mark));
-      if (matches.length === 0) continue;
-      this.update(id, { mark: mergeReadMarks(mark, { beyond: matches.map(getAnswerKey) }) });
-      marked.set(id, matches);
-    }
-    return marked;
+    const select = <Item extends { readonly entry: ReceivedView }>(items: readonly Item[]): Item[] =>
+      items.filter(({ entry }) => keys.has(entryKey(entry)));
+    return this.findMoves(({ mentioned, replied, answers }) =>
+      listReadPositions(
+        { mentioned: select(mentioned), replied: select(replied), answers: select(answers) },
+        lastSequence,
+      ),
+    );
   }
 
-  /**
-   * Takes an entry's mentions off "For you".
-   * @returns those that each source had
-   */
-  markDone(version: Pick<EntryName, 'origin' | 'id'>): ReadonlyMap<SourceId, readonly Mention[]> {
-    const marked = new Map<SourceId, readonly Mention[]>();
-    for (const [id, { mentioned }] of this.sources) {
+  /** Finds what taking an entry's mentions off "For you" would move. */
+  findDoneMoves(version: Pick<EntryName, 'origin' | 'id'>): Moves {
+    return this.findMoves(({ mentioned }) => {
       const item = mentioned.find(({ entry }) => entryKey(entry) === entryKey(version));
-      if (item === undefined) continue;
-      this.update(id, { mentioned: mentioned.filter((other) => other !== item) });
-      marked.set(id, item.mentions);
+      return item === undefined ? [] : toPositions(item.entry, item.mentions, 'done');
+    });
+  }
+
+  /** Shows positions as moved until the next read state is set. */
+  applyMoves(moves: Moves): void {
+    for (const [id, positions] of moves) {
+      if (this.sources.has(id)) this.update(id, applyPositions(this.getSource(id), new PositionList(positions)));
     }
-    return marked;
+  }
+
+  /** Shows pending positions as moved, whatever read state is set meanwhile. */
+  setPending(moves: Moves, isPending: boolean): void {
+    if (isPending) this.pendingMoves.add(moves);
+    else this.pendingMoves.delete(moves);
+    this.forgetUnread();
   }
 
   markReadUpTo(id: SourceId, upTo: number): void {
@@ -606,6 +604,18 @@ export class FeedModel {
     return this.sources.get(id) ?? NEW_SOURCE;
   }
 
+  private getShownSource(id: SourceId): FeedSource {
+    const positions = [...this.pendingMoves].flatMap((moves) => moves.get(id) ?? []);
+    return positions.length === 0
+      ? this.getSource(id)
+      : applyPositions(this.getSource(id), new PositionList(positions));
+  }
+
+  private findMoves(find: (source: FeedSource) => readonly ConversationPositions[]): Moves {
+    const moves = [...this.sources.keys()].map((id) => [id, find(this.getShownSource(id))] as const);
+    return new Map(moves.filter(([, positions]) => positions.length > 0));
+  }
+
   private update(id: SourceId, change: Partial<FeedSource>): void {
     this.sources.set(id, { ...this.getSource(id), ...change });
     this.forgetUnread();
@@ -637,37 +647,37 @@ export class FeedModel {
   }
 
   private listSourceConcerns(id: SourceId, kind: Concern['kind']): EntryRow[] {
-    const { mark, mentioned, answers, flags, proposals } = this.getSource(id);
+    const { mentioned, answers, flags, proposals } = this.getShownSource(id);
     switch (kind) {
       case 'flag':
         return flags.map((entry) => ({ ...this.toEntryRow(id, entry), concern: { kind } }));
       case 'proposal':
         return proposals.map((entry) => ({ ...this.toEntryRow(id, entry), concern: { kind } }));
       case 'answer':
-        return answers
-          .filter((answer) => isAnswerUnread(answer, mark))
-          .map((answer) => ({ ...this.toEntryRow(id, answer.entry), unread: true, concern: { kind, answer } }));
+        return answers.map((answer) => ({
+          ...this.toEntryRow(id, answer.entry),
+          unread: true,
+          concern: { kind, answer },
+        }));
       case 'reply':
         return this.listReplyRows(id);
       case 'mention':
         return mentioned.map(({ entry, mentions }) => {
           const row = this.toEntryRow(id, entry);
-          const unread = row.unread || mentions.some((mention) => !isMentionRead(mention, entry, mark));
+          const unread = row.unread || mentions.some((mention) => mention.isRead !== true);
           return { ...row, unread, concern: { kind }, mentions };
         });
     }
   }
 
   private listReplyRows(id: SourceId): EntryRow[] {
-    const { mark, replied } = this.getSource(id);
-    const readSequences = new Set(listReadAnswers(mark));
-    const rows: EntryRow[] = [];
-    for (const { entry, replies: loadedReplies } of replied) {
-      const replies = loadedReplies.filter(({ sequence }) => sequence > mark.upTo && !readSequences.has(sequence));
-      if (replies.length > 0)
-        rows.push({ ...this.toEntryRow(id, entry), unread: true, concern: { kind: 'reply' }, replies });
-    }
-    return rows;
+    const { replied } = this.getShownSource(id);
+    return replied.map(({ entry, replies }) => ({
+      ...this.toEntryRow(id, entry),
+      unread: true,
+      concern: { kind: 'reply' },
+      replies,
+    }));
   }
 
   /** Collects the selected entries from all projects. An entry that several of them have received is listed once. */

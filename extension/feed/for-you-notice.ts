@@ -5,7 +5,6 @@ import type { MentionId } from '../../core/model/entry/done-mentions';
 import { getPersonName } from '../../core/model/entry/entry';
 import { formatNames } from '../../core/model/entry/mention-notice';
 import { describeReplyCount } from '../../core/model/entry/notes';
-import { isMentionRead } from '../../core/model/entry/read-mark';
 import { toPlainTitle, toSafeName } from '../../core/model/entry/untrusted-text';
 import type { ReceivedView } from '../../core/reading/view/entry-view';
 import { previewMention, previewNote } from '../../core/reading/view/previews';
@@ -23,11 +22,11 @@ const MAX_TITLE_LENGTH = 60;
 const MAX_QUOTE_LENGTH = 160;
 const MAX_LISTED_WRITERS = 3;
 
-/** Lists the unread mentions and replies, oldest first. */
-export function listUnreadMessages({ mark, mentioned = [], replied = [] }: FeedReadState): UnreadMessage[] {
+/** Lists the unread mentions and replies, oldest first. One that a restore has brought back isn't news. */
+export function listUnreadMessages({ mentioned = [], replied = [] }: FeedReadState): UnreadMessage[] {
   const messages = new Map<number, UnreadMessage>();
   for (const { entry, replies } of replied) {
-    for (const note of replies)
+    for (const note of replies.filter(({ isResent }) => isResent !== true))
       messages.set(note.sequence, {
         ...note,
         entry,
@@ -36,7 +35,7 @@ export function listUnreadMessages({ mark, mentioned = [], replied = [] }: FeedR
       });
   }
   for (const { entry, mentions } of mentioned) {
-    const unread = mentions.filter((mention) => !isMentionRead(mention, entry, mark));
+    const unread = mentions.filter((mention) => mention.isRead !== true && mention.isResent !== true);
     for (const mention of unread)
       messages.set(mention.sequence, {
         ...mention,

@@ -3,9 +3,9 @@
  * project's followed rules, and what is "For you". Does not import `vscode`.
  */
 
-import { getReadMarksPath, loadReadMark } from '../../core/client/cache/read-marks';
+import { loadReadMark } from '../../core/client/cache/read-marks';
 import { Catalog } from '../../core/client/catalog/catalog';
-import { getMentionStatePath, loadUserFeed } from '../../core/client/catalog/user-feed';
+import { listReadStateFiles, loadUserFeed } from '../../core/client/catalog/user-feed';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { readConnection } from '../../core/client/state/connection-file';
 import type { FeedReadState } from './feed-model';
@@ -31,7 +31,7 @@ export async function loadReadState(root: string): Promise<LoadedReadState | und
 
   const { answers, mentioned, reader, replied, flags, proposals, forYouWarning, lastSequence } = page;
   return {
-    files: [getReadMarksPath(env, connection.hub_id), getMentionStatePath(env, connection)],
+    files: listReadStateFiles(env, connection),
     answers,
     replied,
     mentioned,

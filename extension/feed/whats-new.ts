@@ -245,10 +245,19 @@ class WhatsNewPage {
 
   /** @param clear takes the marked entries off the page, and returns a function that puts them back */
   private async markWithUndo(markAsRead: () => Promise<unknown>, clear?: () => () => Promise<void>): Promise<void> {
-    const restoreUnread = await this.services.feed.makeUndoable(markAsRead);
+    const marking = await this.services.feed.makeUndoable(markAsRead);
     const putBack = clear?.();
     // The second click of a double click marks nothing, and must not replace the first one's undo.
-    if (restoreUnread !== undefined) this.undo = () => restoreUnread().then(putBack);
+    if (marking === undefined) return;
+    const undo = async (): Promise<void> => {
+      if (await marking.undo()) await putBack?.();
+    };
+    this.undo = undo;
+    void marking.expired.then(() => {
+      if (this.undo !== undo) return;
+      this.undo = undefined;
+      this.draw();
+    });
   }
 
   /** Does what the user has asked for, and reports a failure. */

@@ -9,10 +9,12 @@ import fs from 'node:fs';
 import * as vscode from 'vscode';
 import { HubError, getErrorMessage, onHubError } from '../../core/base/errors';
 import { SerialQueue } from '../../core/base/serial-queue';
+import { pluralize } from '../../core/base/units';
 import { getConnectionKey } from '../../core/client/cache/active-connection';
 import { hasNarrowSubscription } from '../../core/client/cache/project-cache';
 import { SyncClient } from '../../core/client/cache/sync-client';
 import { Catalog } from '../../core/client/catalog/catalog';
+import { describeLostNotes } from '../../core/client/catalog/user-feed';
 import { promoteDrafts } from '../../core/client/operations/promote-drafts';
 import { assertNotTracked } from '../../core/client/project/hub-directory';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
@@ -384,6 +386,11 @@ export class OpenProject {
       onRenewalFailed: ({ problem }) => {
         this.logInfo(problem);
         showWarningOnce(problem, createAction('Sign In', 'ctxHub.signIn', this.id));
+      },
+      onLostNotes: (notes) => {
+        const content = describeLostNotes(notes).join('\n');
+        const run = async () => vscode.window.showTextDocument(await vscode.workspace.openTextDocument({ content }));
+        void showWarning(`The hub has lost ${pluralize(notes.length, 'note')} of yours.`, { title: 'Show Text', run });
       },
       onSharing: (message) => void showInfo(`${this.name}: ${message}`, DISMISS_ACTION),
     });

@@ -40,7 +40,7 @@ export function restrictsNothing(command: Command, clients: AppliedClients): boo
       // It only extends an expiry, unless the machine has none yet.
       return clients.machine(command.machineId)?.expires_at !== undefined;
     default:
-      return ['publish', 'seen', 'mentions_done', 'job', 'checkout', 'mirror_claim'].includes(command.kind);
+      return ['publish', 'seen', 'positions', 'job', 'checkout', 'mirror_claim'].includes(command.kind);
   }
 }
 

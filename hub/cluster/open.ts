@@ -7,7 +7,7 @@ import { HubError, onHubError } from '../../core/base/errors';
 import { isOutOfInodes } from '../../core/machine/files/inodes';
 import { readFreeBytes } from '../data-dir/disk';
 import { BEHIND_MESSAGE, Freshness } from '../engine/freshness';
-import { type LogEngine, createStoreAccessors } from '../engine/log-engine';
+import { type LogEngine, createStoreAccessors, executeCommand } from '../engine/log-engine';
 import { COMMAND_VERSION } from '../state/commands';
 import type { HubState } from '../state/hub-state';
 import type { JoinOptions } from './bootstrap';
@@ -21,7 +21,7 @@ import type { MemberInfo, PeerRow } from './member-status';
 import { openNodeData, type NodeData, recordLostEntries, updateNodeFile, withoutRepairAdvice } from './node-data';
 import { NodeHealth } from './node-health';
 import { PeerMonitor } from './peer-monitor';
-import { handlePeerRequest, IncomingEntryCheck, createLineFetcher } from './peer-requests';
+import { handlePeerRequest, IncomingEntryCheck, createSnapshotFetchers } from './peer-requests';
 import type { PeerIdentity } from './peers/handshake';
 import { PeerServer } from './peers/peer-server';
 import { RaftEngine } from './raft-engine';
@@ -86,8 +86,8 @@ function buildNode(options: RaftEngineOptions, node: JoinedNode, nodeData: NodeD
   const state = store.createState();
   const closeController = new AbortController();
   const directory = new MemberDirectory(node, config.secret, commandVersion);
-  const fetchLines = createLineFetcher(directory, warn, closeController.signal);
-  const machine = new StateMachine({ store, state, cluster: clusterState, isRedacting, fetchLines });
+  const fetchers = createSnapshotFetchers(directory, warn, closeController.signal);
+  const machine = new StateMachine({ store, state, cluster: clusterState, isRedacting, ...fetchers });
   const rejectedEntries = new RejectedEntries(folder, (keys) => store.findEntries(keys), warn, crash);
   const saveReplacement = (address: string): Promise<void> =>
     updateNodeFile(options.disk, folder, { replaced_by: address });
@@ -183,6 +183,8 @@ function openPeerServer(parts: NodeParts): PeerServer {
 function createLogEngine(parts: NodeParts, peerServer: PeerServer): LogEngine {
   const { store, state, directory, machine, replica, engine, admin, health, splitCheck, peerMonitor } = parts;
   let closePromise: Promise<void> | undefined;
+  const propose: LogEngine['propose'] = (command) =>
+    splitCheck.error === undefined ? engine.propose(command) : Promise.reject(splitCheck.error);
   return {
     ...createStoreAccessors(store, state),
     hasCursor: async (cursor) => {
@@ -201,7 +203,12 @@ function createLogEngine(parts: NodeParts, peerServer: PeerServer): LogEngine {
       // give up.
       if (parts.freshness.isStalled) throw new HubError('no_leader', BEHIND_MESSAGE);
     },
-    propose: (command) => (splitCheck.error === undefined ? engine.propose(command) : Promise.reject(splitCheck.error)),
+    propose,
+    addPositions: async (change) => {
+      await executeCommand({ propose }, { kind: 'positions', ...change }, 'applied');
+      // A follower gets the leader's result before it applies the command, and its user may ask at once.
+      store.positions.record(change);
+    },
     status: () => ({
       engine: 'raft',
       role: replica.role === 'leader' ? 'leader' : 'follower',

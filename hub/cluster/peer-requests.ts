@@ -4,11 +4,13 @@ import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
 import { HubError, getErrorMessage } from '../../core/base/errors';
 import { checkPublishedEntry, type PublishedEntry } from '../../core/model/entry/entry';
+import { MAX_CONVERSATIONS } from '../../core/model/entry/positions';
 import { type Cursor, isRedactedLine } from '../../core/model/protocol/log-line';
-import { parseWithSchema } from '../../core/model/protocol/schemas';
+import { parseWithSchema, positionsSchema } from '../../core/model/protocol/schemas';
 import type { LogLine } from '../state/hub-state';
 import { ChainChecker } from '../store/integrity/hash-chain';
 import { StoredLine } from '../store/log-reader';
+import type { UserPositions } from '../store/position-table';
 import type { Store } from '../store/store';
 import { adminRequestSchema, type ClusterAdmin } from './cluster-admin';
 import { decodeBatch } from './command-batch';
@@ -17,7 +19,7 @@ import type { MemberInfo } from './member-status';
 import type { PeerResponse } from './peers/peer-server';
 import type { RaftEngine } from './raft-engine';
 import type { RaftEntry, Message } from './raft/message';
-import { decodeSnapshot, decodeMember, type StateMachine } from './state-machine';
+import { decodeSnapshot, decodeMember, type StateMachine, type StateMachineDeps } from './state-machine';
 
 const FETCH_RETRY_MS = 200;
 /** The number of failed attempts to fetch log lines between one warning and the next. */
@@ -76,28 +78,55 @@ export class IncomingEntryCheck {
   }
 }
 
-/**
- * Creates a function that fetches missing log lines. The function tries the leader first, and then each of the other
- * peers, until it receives valid lines.
- */
-export const createLineFetcher =
-  (directory: MemberDirectory, warn: (message: string) => void, closeSignal: AbortSignal) =>
-  async (afterCursor: Cursor, lastSequence: number): Promise<readonly LogLine[]> => {
+const positionsPageSchema = z.array(z.object({ name: z.string(), positions: positionsSchema() }));
+
+/** Creates the functions that fetch what a snapshot leaves out. */
+export function createSnapshotFetchers(
+  directory: MemberDirectory,
+  warn: (message: string) => void,
+  closeSignal: AbortSignal,
+): Pick<StateMachineDeps, 'fetchLines' | 'fetchPositions'> {
+  /** Tries the leader first, and then each of the other peers, until one has a valid response. */
+  async function fetchFromAny<T>(subject: string, fetchFrom: (node: number) => Promise<T | undefined>): Promise<T> {
     for (let round = 0; !closeSignal.aborted; round++) {
       for (const { id } of directory.listLineSources()) {
         try {
-          const { parts } = await directory.request(id, 'lines', { after: afterCursor.sequence, last: lastSequence });
-          if (parts.length > 0) return verifyLines(parts, afterCursor);
+          const result = await fetchFrom(id);
+          if (result !== undefined) return result;
         } catch (error) {
           if (!(error instanceof HubError)) throw error;
-          if (round % ROUNDS_PER_WARNING === 0)
-            warn(`Could not fetch entries after ${afterCursor.sequence} from node ${id}: ${error.message}`);
+          if (round % ROUNDS_PER_WARNING === 0) warn(`Could not fetch ${subject} from node ${id}: ${error.message}`);
         }
       }
       await delay(FETCH_RETRY_MS);
     }
     throw new HubError('going_away', 'The node is stopping.');
+  }
+
+  return {
+    fetchLines: (afterCursor, lastSequence) =>
+      fetchFromAny(`entries after ${afterCursor.sequence}`, async (node) => {
+        const { parts } = await directory.request(node, 'lines', { after: afterCursor.sequence, last: lastSequence });
+        return parts.length === 0 ? undefined : verifyLines(parts, afterCursor);
+      }),
+    fetchPositions: (afterName) =>
+      fetchFromAny("users' positions", async (node) => {
+        const { head } = await directory.request(node, 'positions', { after: afterName });
+        return parseWithSchema(positionsPageSchema, head, 'bad_data', 'A peer sent invalid positions');
+      }),
   };
+}
+
+function listPositionsAfter({ positions }: Store, afterName: string): UserPositions[] {
+  const page: UserPositions[] = [];
+  let count = 0;
+  for (const name of positions.names.filter((other) => other > afterName).sort()) {
+    page.push({ name, positions: positions.of(name).list() });
+    count += positions.of(name).size;
+    if (count >= MAX_CONVERSATIONS) break;
+  }
+  return page;
+}
 
 /**
  * Runs the startup validation on each line, and checks that the line extends the hash chain.
@@ -155,6 +184,10 @@ export async function handlePeerRequest(
   if (name === 'propose') return deps.engine.proposeForwarded(encodedBatch);
   if (name === 'admin') {
     return { body: await deps.admin.run(parseWithSchema(adminRequestSchema, body, 'invalid', INVALID_REQUEST)) };
+  }
+  if (name === 'positions') {
+    const { after } = parseWithSchema(z.object({ after: z.string() }), body, 'invalid', INVALID_REQUEST);
+    return { body: listPositionsAfter(deps.store, after) };
   }
   if (name !== 'lines') throw new HubError('unsupported_version', `This node does not support the request "${name}".`);
   const { after: afterSequence, last: lastSequence } = parseWithSchema(linesSchema, body, 'invalid', INVALID_REQUEST);

@@ -79,7 +79,13 @@ async function recoverFrom({ store, raft, state: clusterState }: NodeData, nodeF
   const pendingEntries = recoveredLog.entries.filter(({ index }) => index > clusterState.index);
   const rejectFetch = (): Promise<never> =>
     Promise.reject(new HubError('no_leader', 'There are no peers to read from.'));
-  const machine = new StateMachine({ store, state, cluster: clusterState, fetchLines: rejectFetch });
+  const machine = new StateMachine({
+    store,
+    state,
+    cluster: clusterState,
+    fetchLines: rejectFetch,
+    fetchPositions: rejectFetch,
+  });
   for (const entry of pendingEntries) await machine.apply(entry);
 
   const lastPosition = pendingEntries.at(-1) ?? clusterState;

@@ -17,7 +17,9 @@ import type { HubState, IndexedEntry, LogLine } from '../state/hub-state';
 import { isActiveMirror, isCurrentEpoch } from '../state/mirrors';
 import { personSchema, storedRecordSchema } from '../state/records';
 import { sharedItemSchema } from '../state/shared-items';
+import { isRemovedUser } from '../state/user-rows';
 import { parseMark } from '../store/log-reader';
+import type { UserPositions } from '../store/position-table';
 import { getRedactedSequences } from '../store/redaction';
 import type { Store } from '../store/store';
 import { type CommandBatch, decodeBatch, parseBatchJson } from './command-batch';
@@ -109,6 +111,8 @@ export interface StateMachineDeps {
    * `lastSequence`.
    */
   readonly fetchLines: (afterCursor: Cursor, lastSequence: number) => Promise<readonly LogLine[]>;
+  /** Fetches the positions of the next users by name from a peer. Returns none at the end. */
+  readonly fetchPositions: (afterName: string) => Promise<readonly UserPositions[]>;
 }
 
 interface StateMachineEvents {
@@ -204,7 +208,22 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
       this.emit('clients');
     }
     if (plan.lines.length > 0) this.emit('lines', plan.lines);
+    for (const command of batch.commands) if (command.kind === 'positions') this.recordPositions(command);
     return plan.results;
+  }
+
+  /** A replay may bring a command from before its user was removed. */
+  private recordPositions(change: UserPositions): void {
+    if (!isRemovedUser(this.clients, change.name)) this.deps.store.positions.record(change);
+  }
+
+  /** A snapshot would be too large with these. They only move forward, so it does no harm if the peer's are newer. */
+  private async fetchPositions(): Promise<void> {
+    let users = await this.deps.fetchPositions('');
+    for (let last = users.at(-1); last !== undefined; last = users.at(-1)) {
+      for (const user of users) this.deps.store.positions.record(user);
+      users = await this.deps.fetchPositions(last.name);
+    }
   }
 
   private async createEntryLookup(batch: CommandBatch): Promise<(key: string) => IndexedEntry | undefined> {
@@ -251,6 +270,7 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
     // loaded from a snapshot instead.
     await this.writeWatermark('in use', 'begun');
     await this.catchUp(head);
+    await this.fetchPositions();
     await store.replaceClients(clients);
     state.adopt(head, clients);
     this.decodedBatches.clear();

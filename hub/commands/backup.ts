@@ -95,6 +95,7 @@ async function backUpDatabase(
       format: engine.isOlder === true ? OLDEST_DATA_FORMAT : DATA_FORMAT,
       hubId,
       clients: clients.table,
+      positions: engine.positions,
       key: await readHubKey(run),
       lines: readPages(engine, { onRead }),
       marks,

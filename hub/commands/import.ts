@@ -1,5 +1,5 @@
 /**
- * `ctx hub import` loads entries from a log file. `ctx hub rejected` lists or replays entries that this node discarded.
+ * `ctx hub import` loads entries and their notes from a log file. `ctx hub rejected` lists or replays entries that this node discarded.
  * Both skip duplicates, and report each version that they leave out.
  */
 
@@ -12,17 +12,23 @@ import { MAX_BATCH_ENTRIES } from '../../core/base/limits';
 import { pluralize } from '../../core/base/units';
 import { requestLocalHub, findLocalHub } from '../../core/machine/local-hub/control-client';
 import { entryKey, type StampedEntry, getTitle } from '../../core/model/entry/entry';
+import { decodeMark, encodeMark } from '../../core/model/entry/mark-form';
 import { escapeLine, escapeInvisible } from '../../core/model/entry/untrusted-text';
 import { stampedFields } from '../../core/model/protocol/requests';
 import { readRejectedLines, rejectedPath } from '../cluster/discarded-entries';
-import { type ImportOutcome, importOutcomeSchema, importEntries } from '../engine/import-entries';
+import { type ImportOutcome, importOutcomeSchema, importEntries, importNotes } from '../engine/import-entries';
 import { openMarkedLog } from '../engine/marked-log';
 import {
   type BadImportLine,
+  type ImportedNote,
   type ImportLine,
   LegacyEntryConverter,
+  type NoteImportLine,
+  type NoteMarks,
   readImport,
+  readNoteMarks,
   readWithheldEntries,
+  type WithheldEntries,
 } from '../store/import';
 import {
   addHubCommand,
@@ -32,15 +38,22 @@ import {
   formatTable,
 } from './command-helpers';
 
-/** Imports a batch of entries. The results are in the same order as the entries. */
-type Importer = (entries: readonly StampedEntry[]) => Promise<readonly ImportOutcome[]>;
+/** Imports batches. The results are in the same order as a batch. */
+interface Importer {
+  readonly entries: (entries: readonly StampedEntry[]) => Promise<readonly ImportOutcome[]>;
+  readonly notes: (notes: readonly ImportedNote[]) => Promise<readonly ImportOutcome[]>;
+}
 
 const importResponseSchema = z.object({ results: z.array(importOutcomeSchema) });
 
-const createImporter =
-  (dataDir: string, timeoutMs?: number): Importer =>
-  async (entries) =>
-    importResponseSchema.parse(await requestLocalHub(dataDir, 'import', { entries }, timeoutMs)).results;
+function createImporter(dataDir: string, timeoutMs?: number): Importer {
+  const request = async (action: string, parameters: object): Promise<readonly ImportOutcome[]> =>
+    importResponseSchema.parse(await requestLocalHub(dataDir, action, parameters, timeoutMs)).results;
+  return { entries: (entries) => request('import', { entries }), notes: (notes) => request('import_notes', { notes }) };
+}
+
+/** Each note is a write of its own, and a batch must end before its request times out. */
+const MAX_BATCH_NOTES = 25;
 
 const MAX_BATCH_CHARS = 512 * 1024;
 /**
@@ -61,6 +74,8 @@ class Tally {
   refused = 0;
   readonly badLines: BadImportLine[] = [];
   readonly leftOut: LeftOut[] = [];
+  /** `withheld` counts the notes that the file erases or hides, or whose entries it does. */
+  readonly notes = { stored: 0, duplicate: 0, withheld: 0 };
   lastLineNumber = 0;
 
   rejectLine(line: BadImportLine): void {
@@ -68,19 +83,38 @@ class Tally {
     if (this.badLines.length < MAX_REPORTED_LINES) this.badLines.push(line);
   }
 
-  rejectVersion({ lineNumber, entry }: ImportLine, reason: string): void {
+  rejectVersion(
+    { lineNumber, entry }: { lineNumber: number; entry: Pick<LeftOut, 'origin' | 'id'> },
+    reason: string,
+  ): void {
     this.refused++;
     this.leftOut.push({ line: lineNumber, origin: entry.origin, id: entry.id, reason });
   }
 
   async importBatch(batch: readonly ImportLine[], importer: Importer): Promise<void> {
-    const results = batch.length === 0 ? [] : await importer(batch.map(({ entry }) => entry));
+    const results = batch.length === 0 ? [] : await importer.entries(batch.map(({ entry }) => entry));
     for (const [index, line] of batch.entries()) {
       const { kind = 'refused', reason = 'the hub returned no result for it' } = results[index] ?? {};
       if (kind === 'refused') this.rejectVersion(line, reason);
       else this[kind]++;
       this.lastLineNumber = line.lineNumber;
     }
+  }
+
+  async importNotes(lines: readonly NoteImportLine[], importer: Importer): Promise<void> {
+    const results = lines.length === 0 ? [] : await importer.notes(lines.map(({ note, at }) => ({ note, at })));
+    for (const [index, { lineNumber, note }] of lines.entries()) {
+      const { kind = 'refused', reason = 'the hub returned no result for it' } = results[index] ?? {};
+      if (kind === 'refused') this.rejectVersion({ lineNumber, entry: note }, reason);
+      else this.notes[kind]++;
+    }
+  }
+
+  describeNotes(): string {
+    const { stored, duplicate, withheld } = this.notes;
+    if (stored + duplicate + withheld === 0) return '';
+    const notes = pluralize(stored, 'reply, flag or answer', 'replies, flags and answers');
+    return `Imported ${notes}, ${duplicate} already present, ${withheld} erased or hidden.\n`;
   }
 
   toJson(): object {
@@ -108,6 +142,45 @@ function reportRejectedLines({ io }: CommandRun, file: string, { refused, badLin
   io.stderr(`ctx: ${escapeInvisible(file)}: ${pluralize(unreportedCount, 'more line')} ${verb} not imported.\n`);
 }
 
+/** @returns undefined if the file erases or hides the note, or leaves it no readable version */
+function toReadableNote(line: NoteImportLine, withheld: WithheldEntries, marks: NoteMarks): NoteImportLine | undefined {
+  const { note } = line;
+  if (withheld.has(entryKey(note)) || marks.hiddenIds.has(note.id) || note.content.trim() === '') return undefined;
+
+  const mark = decodeMark(note.mark);
+  const [ownId = ''] = mark.ids;
+  const findState = (id: string) => withheld.get(entryKey({ origin: mark.origin, id }));
+  const id = findState(ownId) === 'hidden' ? marks.targets.get(note.id) : ownId;
+  if (id === undefined || findState(id) !== undefined) return undefined;
+  return { ...line, note: { ...note, mark: encodeMark({ ...mark, ids: [id] }) } };
+}
+
+/** A note may come before the version that it was moved to, so the notes get a pass of their own. */
+async function importAllNotes(
+  file: string,
+  withheld: WithheldEntries,
+  importer: Importer,
+  tally: Tally,
+): Promise<void> {
+  const marks = await readNoteMarks(file);
+  const batch: NoteImportLine[] = [];
+  // The hub may have another entry with the same ID.
+  const leftOutKeys = new Set(tally.leftOut.map(entryKey));
+  const isOnLeftOut = ({ note }: NoteImportLine): boolean => {
+    const { origin, ids } = decodeMark(note.mark);
+    return ids.some((id) => leftOutKeys.has(entryKey({ origin, id })));
+  };
+  for await (const line of readImport(file, new LegacyEntryConverter(), () => undefined)) {
+    if (!('note' in line)) continue;
+    const readable = toReadableNote(line, withheld, marks);
+    if (readable === undefined) tally.notes.withheld++;
+    else if (isOnLeftOut(readable)) tally.rejectVersion({ ...line, entry: line.note }, 'its entry was not imported');
+    else batch.push(readable);
+    if (batch.length === MAX_BATCH_NOTES) await tally.importNotes(batch.splice(0), importer);
+  }
+  await tally.importNotes(batch, importer);
+}
+
 async function importAll(
   file: string,
   converter: LegacyEntryConverter,
@@ -117,11 +190,16 @@ async function importAll(
 ): Promise<void> {
   let batch: ImportLine[] = [];
   let batchChars = 0;
+  let hasNotes = false;
 
   const withheld = await readWithheldEntries(file);
   for await (const line of readImport(file, converter, onRead)) {
     if ('reason' in line) {
       tally.rejectLine(line);
+      continue;
+    }
+    if ('note' in line) {
+      hasNotes = true;
       continue;
     }
     if (withheld.has(entryKey(line.entry))) {
@@ -139,6 +217,7 @@ async function importAll(
     batchChars += entryChars;
   }
   await tally.importBatch(batch, importer);
+  if (hasNotes) await importAllNotes(file, withheld, importer, tally);
 }
 
 async function withImporter(
@@ -150,7 +229,7 @@ async function withImporter(
   const clusterAdvice = 'Start the node and import again, because all nodes must agree on the log.';
   return withStoppedHub(clusterAdvice, async (engine) => {
     const log = await openMarkedLog(engine);
-    await work((entries) => importEntries(log, entries));
+    await work({ entries: (entries) => importEntries(log, entries), notes: (notes) => importNotes(log, notes) });
   });
 }
 
@@ -187,15 +266,16 @@ async function importFile(run: CommandRun, source: string): Promise<void> {
   reportRejectedLines(run, file, tally);
   const projects = [...converter.renamedProjects].map(([from, to]) => ({ from, to }));
   const changed = { projects, ids: converter.changedIdCount, contents: converter.changedContentCount };
-  const text = `Imported ${tally.describe()}${formatChanges(converter)}`;
-  run.printResult('hub_import', { ...tally.toJson(), changed }, text);
+  const text = `Imported ${tally.describe()}${tally.describeNotes()}${formatChanges(converter)}`;
+  run.printResult('hub_import', { ...tally.toJson(), notes: tally.notes, changed }, text);
   if (tally.refused > 0) run.exit.code = 65;
 }
 
 const IMPORT_HELP = `
 Entries keep their ID, project and timestamp. Duplicates are skipped, and so
 are versions that may bring erased text back. The command lists each version
-that it leaves out, with the reason.
+that it leaves out, with the reason. Replies, flags and answers keep their writer
+and their order, unless the file erases or hides them.
 
 Exit codes:
   0   Every entry was imported or already present

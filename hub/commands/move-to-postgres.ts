@@ -63,8 +63,10 @@ async function moveHub(run: CommandRun<CommandFlags<'engineUrlFile'>>): Promise<
           const head = engine.head();
           // Write the marker before committing. If the process crashes between the two steps, neither copy of the hub
           // can start, which is safer than allowing both to start.
-          await importHub(url, { hubId, head, clients, lines: readPages(engine, { onRead: update }) }, () =>
-            writeDatabaseMarker(nodeDisk, dataDir, location),
+          await importHub(
+            url,
+            { hubId, head, clients, positions: engine.positions.scan(), lines: readPages(engine, { onRead: update }) },
+            () => writeDatabaseMarker(nodeDisk, dataDir, location),
           );
           return { hub_id: hubId, sequence: head.sequence, clients: clients.records.length, database: location };
         })

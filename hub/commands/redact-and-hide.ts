@@ -11,8 +11,9 @@ import {
   describeRepeats,
 } from '../../core/client/operations/find-quoting-entries';
 import { normalizeProjectName } from '../../core/machine/lookup/typed-names';
+import { promptConfirm } from '../../core/machine/terminal/process-io';
 import { entryKey, isEntryId, isTimestamp } from '../../core/model/entry/entry';
-import { escapeLine, toSafeName } from '../../core/model/entry/untrusted-text';
+import { escapeInvisible, escapeLine, toSafeName } from '../../core/model/entry/untrusted-text';
 import type { MarkRequest } from '../../core/model/protocol/requests';
 import type { MarkReport } from '../../core/model/protocol/responses';
 import { resolveDataDir } from '../config/config';
@@ -30,7 +31,7 @@ import { applyGuideMark } from '../state/guide-holds';
 import { addHubCommand, type HubCommandContext, CommandRun } from './command-helpers';
 import { requestHub, type HubFlags, addRemoteFlags } from './hub-request';
 
-type MarkFlags = HubFlags<'in' | 'reason' | 'project' | 'person' | 'since', 'allVersions'>;
+type MarkFlags = HubFlags<'in' | 'reason' | 'project' | 'person' | 'since', 'allVersions' | 'withoutNotes' | 'yes'>;
 
 /**
  * Parses a period (`7d`), a date or a timestamp.
@@ -128,10 +129,37 @@ function describeOtherNotes(notes: MarkReport['other_notes'] = [], omittedCount 
   return `${heading}\n${lines.join('')}${rest}`;
 }
 
-function describeStillHidden(count: number | undefined): string {
-  if (count === undefined) return '';
-  const subject = pluralize(count, 'earlier version stays', 'earlier versions stay');
-  return `${subject} hidden. To show the whole history, add --all-versions.\n`;
+function describeStillHidden({ still_hidden: count, kept_notes: kept, hidden_notes: hidden }: MarkReport): string {
+  const sentences: string[] = [];
+  if (kept !== undefined) sentences.push(`Readers have ${pluralize(kept, 'note')} again.`);
+  if (hidden !== undefined) sentences.push(`${pluralize(hidden, 'note stays', 'notes stay')} hidden.`);
+  if (count !== undefined) {
+    const subject = pluralize(count, 'earlier version stays', 'earlier versions stay');
+    sentences.push(`${subject} hidden. To show the whole history, add --all-versions.`);
+  }
+  return sentences.length === 0 ? '' : `${sentences.join(' ')}\n`;
+}
+
+/**
+ * Lists the notes on the versions that stay hidden, because they may quote those in other words. A script isn't stopped.
+ * @returns whether readers may get them
+ */
+async function reviewNotes(run: CommandRun<MarkFlags>, selection: MarkRequest['of']): Promise<boolean> {
+  const { io, flags } = run;
+  if (flags.withoutNotes === true) return false;
+  if (flags.allVersions === true) return true;
+  const { notes, count } = await requestHub(run, { kind: 'unhide_notes', of: selection }, 'unhide_notes', 60_000);
+  if (count === 0) return true;
+
+  const lines = [`An earlier version stays hidden, and may be quoted in its ${pluralize(count, 'note')}:`];
+  for (const { sequence, client, text } of notes)
+    lines.push(`  #${sequence} by ${toSafeName(client)}`, escapeInvisible(text).replaceAll(/^/gm, '    '));
+  if (count > notes.length) lines.push(`  and ${count - notes.length} more`);
+  lines.push('To erase one, run: ctx hub redact <number>');
+  io.stderr(`${lines.join('\n')}\n`);
+
+  const canAsk = io.stdinIsTty && io.stderrIsTty && flags.yes !== true && flags.json !== true;
+  return !canAsk || promptConfirm('Show these notes to readers too? [y/N] ', io.signal);
 }
 
 const PAST_TENSE = { redacted: 'Redacted', hidden: 'Hid', shown: 'Unhid' } as const;
@@ -186,14 +214,15 @@ function describeResult(
   const [firstEntry] = isNumberOrBareId ? entries : [];
   const entryLabel = firstEntry === undefined ? '' : ` (${escapeLine(entryKey(firstEntry))})`;
   const marked = `${pluralize(report.entry_count ?? count, 'entry', 'entries')}${entryLabel}${noteLabel}${guideLabel}`;
-  return `${PAST_TENSE[mark]} ${marked}.\n${describeStillHidden(report.still_hidden)}${repeatNotice}${notices}`;
+  return `${PAST_TENSE[mark]} ${marked}.\n${describeStillHidden(report)}${repeatNotice}${notices}`;
 }
 
 /** Picks the fields that `--json` prints. */
 function toJson(mark: Mark, report: MarkReport) {
   const { count, entries, copies, repeats, guides, warning, notes, remaining_notes, other_notes, omitted_notes } =
     report;
-  const noteFields = { notes, remaining_notes, other_notes, omitted_notes };
+  const { kept_notes, hidden_notes } = report;
+  const noteFields = { notes, remaining_notes, other_notes, omitted_notes, kept_notes, hidden_notes };
   return { mark, count, entries, still_hidden: report.still_hidden, copies, repeats, guides, warning, ...noteFields };
 }
 
@@ -202,7 +231,8 @@ const createMarkAction =
   async (run: CommandRun<MarkFlags>, entryRef: string | undefined): Promise<void> => {
     const { reason = '', allVersions } = run.flags;
     const request = { mark, reason, of: parseSelection(entryRef, run.flags), all_versions: allVersions };
-    const report = await applyMark(run, request);
+    const keepsNotesHidden = mark === 'shown' && !(await reviewNotes(run, request.of));
+    const report = await applyMark(run, { ...request, ...(keepsNotesHidden && { without_notes: true }) });
 
     const { warning, guides } = report;
     if (warning !== undefined) run.io.stderr(`ctx: warning: ${escapeLine(warning)}\n`);
@@ -229,7 +259,9 @@ Examples:
 
 const UNHIDE_HELP = `
 If an entry was edited after you hid it, readers get only its newest version, so
-that its history doesn't show the hidden text.
+that its history doesn't show the hidden text. The entry keeps its number, author
+and notes, except for notes that repeat a hidden line. Other notes may quote the
+hidden text in other words, so ctx lists them first, and asks in a terminal.
 
 Examples:
   $ ctx hub unhide shop/0198a2c4
@@ -267,6 +299,10 @@ export function addMarkCommands(hub: Command, context: HubCommandContext): void 
       .option('--person <name>', 'Select entries written by this user or client')
       .option('--since <time>', 'Only entries received since this time, such as 2026-01-31 or 7d')
       .option('--reason <text>', 'Reason for this action');
-    if (mark === 'shown') command.option('--all-versions', 'Also unhide the versions before the newest one');
+    if (mark !== 'shown') continue;
+    command
+      .option('--all-versions', 'Also unhide the versions before the newest one')
+      .option('--without-notes', 'Keep the notes on those versions hidden')
+      .option('--yes', "Don't ask before showing those notes");
   }
 }

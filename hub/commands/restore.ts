@@ -20,7 +20,9 @@ import { dataFiles, prepareDataDirectory } from '../data-dir/data-directory';
 import { readDatabaseMarker } from '../data-dir/database-marker';
 import { asIoError, nodeDisk } from '../data-dir/disk';
 import { confirmAccess, formatConfirmAdvice } from '../runtime/confirm-access';
+import type { Recovery } from '../runtime/recovery';
 import { isAccessUnconfirmed, listAccess } from '../state/unconfirmed-access';
+import type { AuditHistory } from '../store/replay/audit-history';
 import type { RedoItem } from '../store/replay/redo';
 import { planRestore, applyRestore, type RestorePlan } from '../store/restore';
 import { listTimestampedBackups } from './backup';
@@ -67,11 +69,18 @@ const UNREADABLE_LINES: RedoItem = {
     "The audit log's erased lines can't be read with this hub key, so a mirror may publish a copy of them. Copy the current hub.key into the data directory, and restore again.",
 };
 
-function describeLaterNotes(keptCount: number | undefined): string {
-  if (keptCount === undefined)
-    return 'Flags, answers and replies that were written after the backup are gone. Clients tell their writers.\n';
-  const notes = pluralize(keptCount, 'reply, flag or answer', 'replies, flags and answers');
-  return `Kept ${notes} from the replaced log. Clients tell the writers of any that it lacked.\n`;
+function describeLaterNotes({ noteCount, lostNoteCount }: Recovery, { lastTime }: AuditHistory): string {
+  const countNotes = (count: number): string => pluralize(count, 'reply, flag or answer', 'replies, flags and answers');
+  const sentences: string[] = [];
+  if (noteCount !== undefined) sentences.push(`Kept ${countNotes(noteCount)} from the replaced log.`);
+  if (lostNoteCount > 0)
+    sentences.push(
+      `Clients will resend ${countNotes(lostNoteCount)}. The audit log ends at ${lastTime}, so redact any again that was erased after that.`,
+    );
+  sentences.push(
+    'If the audit log lacks a later reply, flag or answer, its writer gets its text and how to send it again.',
+  );
+  return `${sentences.join('\n')}\n`;
 }
 
 /** Runs the recovery now, because the next start has neither the operator's audit logs nor the backup's key. */
@@ -79,7 +88,7 @@ async function recoverRestored(run: RestoreRun, plan: RestorePlan): Promise<read
   const recovery = await run.withEngine((engine) => run.recover(engine, { hubKeys: plan.hubKeys, restore: plan }));
   const { markCount, redoItems, hasUnreadableRecords } = recovery;
   if (markCount > 0) run.io.stderr(`Redacted or hid ${pluralize(markCount, 'entry', 'entries')} again.\n`);
-  run.io.stderr(describeLaterNotes(recovery.noteCount));
+  run.io.stderr(describeLaterNotes(recovery, plan.history));
   return hasUnreadableRecords && !plan.hasSurvivingClients ? [UNREADABLE_LINES, ...redoItems] : redoItems;
 }
 

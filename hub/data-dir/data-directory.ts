@@ -25,6 +25,7 @@ export const dataFiles = (folder: string) => ({
   clients: path.join(folder, 'clients.json'),
   /** A copy of `clients.json` as the hub last wrote it. The copy is used to detect and describe manual edits. */
   knownClients: path.join(folder, 'clients.known.json'),
+  positions: path.join(folder, 'positions.jsonl'),
   quarantine: path.join(folder, 'entries.jsonl.quarantine'),
   redactionJournal: path.join(folder, 'entries.redacting'),
   searchIndex: path.join(folder, 'entries.db'),
@@ -44,7 +45,7 @@ export class RepairableError extends HubError {
 }
 
 /** Matches the files that other users must not be able to read, such as `hub.key` and `entries.jsonl`. */
-const PRIVATE_NAMES = /^(hub\.|admin\.token|clients|meta|entries|audit)/;
+const PRIVATE_NAMES = /^(hub\.|admin\.token|clients|meta|entries|audit|positions)/;
 
 const SETGID = 0o2000;
 const GROUP_ACCESS = 0o070;

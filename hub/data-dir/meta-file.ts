@@ -11,7 +11,9 @@ import type { Disk } from './disk';
 import { readWholeFile, replaceWholeFile } from './durable-file';
 
 /** The data directory's format. A hub refuses to start in a directory with a higher one. */
-export const DATA_FORMAT = 3;
+export const DATA_FORMAT = 4;
+/** In an older format, an organization's list may lack the consents to its guides. */
+export const CONSENTS_DATA_FORMAT = 3;
 /** The lowest format that opens. A directory or a backup keeps it until a hub starts in it or restores it. */
 export const OLDEST_DATA_FORMAT = 2;
 

@@ -15,6 +15,7 @@ import {
   type AuditLog,
   GUIDE_STATE,
   MARK_STATE,
+  NOTE_STATE,
   SESSION_STATE,
 } from '../monitoring/audit-log';
 import { encodeRows, hashAccess } from '../state/access-rows';
@@ -24,6 +25,7 @@ import type { SharedItem } from '../state/shared-items';
 import type { LogLine } from '../store/log-reader';
 import { toMarkRecord } from '../store/mark-record';
 import type { LogEngine } from './log-engine';
+import { toNoteRecord } from './lost-notes';
 
 function writeMarks({ hubId: hub }: LogEngine, audit: AuditLog, lines: readonly LogLine[]): void {
   for (const line of lines) {
@@ -35,9 +37,19 @@ function writeMarks({ hubId: hub }: LogEngine, audit: AuditLog, lines: readonly 
   }
 }
 
-/** Starts recording redactions and hidden entries. */
+function writeNotes({ hubId: hub }: LogEngine, audit: AuditLog, lines: readonly LogLine[]): void {
+  for (const line of lines) {
+    const note = toNoteRecord(line);
+    if (note !== undefined) audit.record(NOTE_STATE, [{ hub, ...note }]);
+  }
+}
+
+/** Starts recording redactions, hides and who wrote which note. */
 export function recordMarks(engine: LogEngine, audit: AuditLog): void {
-  engine.onCommit((lines) => writeMarks(engine, audit, lines));
+  engine.onCommit((lines) => {
+    writeMarks(engine, audit, lines);
+    writeNotes(engine, audit, lines);
+  });
 }
 
 /** Records the sessions that have ended, and then each further one. */

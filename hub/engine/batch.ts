@@ -19,8 +19,12 @@ export interface PendingCommand {
   readonly reject: (error: unknown) => void;
 }
 
+/** The most that one conversation's positions take. */
+const POSITIONS_BYTES = 400;
+
 /** Estimates how many bytes the command adds to the log. */
 export function estimateCommandSize(command: Command): number {
+  if (command.kind === 'positions') return command.positions.length * POSITIONS_BYTES;
   if (command.kind !== 'publish') return 0;
   return command.entries.reduce((sum, entry) => sum + entry.content.length, 0);
 }

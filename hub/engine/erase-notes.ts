@@ -27,8 +27,12 @@ export interface NoteEraser {
 }
 
 /** @returns the mark's sequence number */
-export async function appendMark(engine: LogEngine, mark: Omit<StampedMark, 'id' | 'timestamp'>): Promise<number> {
-  const stamp = { id: randomUUID(), timestamp: new Date().toISOString() };
+export async function appendMark(
+  engine: LogEngine,
+  mark: Omit<StampedMark, 'id' | 'timestamp'>,
+  id: string = randomUUID(),
+): Promise<number> {
+  const stamp = { id, timestamp: new Date().toISOString() };
   const { sequence } = await executeCommand(engine, { kind: 'mark', mark: { ...stamp, ...mark } }, 'marked');
   return sequence;
 }
@@ -60,7 +64,10 @@ async function proposeErasure(
 }
 
 /** Loads the versions that share their flag with the one that a note marks, oldest first. */
-async function loadVersions({ engine, summary }: NoteEraser, { entry }: NoteLine): Promise<StoredEntry[]> {
+export async function loadVersions(
+  { engine, summary }: Pick<NoteEraser, 'engine' | 'summary'>,
+  { entry }: Pick<NoteLine, 'entry'>,
+): Promise<StoredEntry[]> {
   const { origin, type } = entry;
   const versions: StoredEntry[] = [];
   for (const key of await summary.findVersions(entryKey(entry))) {
@@ -80,7 +87,7 @@ function toFlagMark({ entry, sequence, kind, client }: NoteLine): FlagMark {
 async function decidesFlag(eraser: NoteEraser, note: NoteLine): Promise<boolean> {
   const versions = await loadVersions(eraser, note);
   const notes = await eraser.summary.findNotes(versions.map(entryKey));
-  const marks = notes.filter(({ kind }) => kind !== 'reply').map(toFlagMark);
+  const marks = notes.filter(({ kind, resent }) => kind !== 'reply' && resent?.overtaken !== true).map(toFlagMark);
   const flag = resolveFlag(versions, marks);
   if (isFlagKind(note.kind)) return flag?.reason === String(note.sequence);
   const isLastOfVersion = marks.findLast(({ id }) => id === note.entry.id)?.sequence === note.sequence;
@@ -96,7 +103,7 @@ export async function eraseNote(eraser: NoteEraser, note: NoteLine): Promise<voi
   if (!note.hasText) return;
 
   // The note has an origin and an ID of its own, which may differ from those of the entry that it is about.
-  const { sequence, kind, client, at, entry } = note;
+  const { sequence, kind, client, at, resent, entry } = note;
   // A reply did nothing that must be repeated.
   if (kind === 'reply') return proposeErasure(eraser, [note], ({ origin, id }) => ({ origin, id }));
 
@@ -105,7 +112,7 @@ export async function eraseNote(eraser: NoteEraser, note: NoteLine): Promise<voi
     await appendMark(eraser.engine, { origin: note.origin, client, content: kind, mark: restatement });
   }
 
-  const erasedNote = { origin: note.origin, id: note.id, was: { kind, version: entry.id, client, at } };
+  const erasedNote = { origin: note.origin, id: note.id, was: { kind, version: entry.id, client, at, resent } };
   await proposeErasure(eraser, [note], () => erasedNote);
 }
 

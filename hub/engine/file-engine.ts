@@ -41,6 +41,7 @@ export async function openFileEngine(options: FileEngineOptions): Promise<LogEng
   return {
     ...createStoreAccessors(store, state),
     ...loop.engineMethods,
+    addPositions: (change) => store.positions.add(change),
     status: () => ({ engine: 'file', role: 'leader', writeFailure: store.log.failure }),
     catchUp: () => Promise.resolve(),
     getTokenTrustError: () => undefined,

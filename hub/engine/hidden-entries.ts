@@ -11,7 +11,7 @@ import { HOUR_MS } from '../../core/base/units';
 import { isNoteKind, entryKey, isEntryType, type StampedEntry } from '../../core/model/entry/entry';
 import type { VersionName } from '../../core/model/lifecycle/lifecycle';
 import { createEarlyEditError, SHARE_AGAIN_ADVICE } from '../state/erasures';
-import { REAPPLIED_REASON, toPublicMark } from '../store/hide-details';
+import { REAPPLIED_REASON, toMovedNote, toPublicMark } from '../store/hide-details';
 import { type LogLine, parseLineTail, parseMark, parseStoredEntry, readPages } from '../store/log-reader';
 import { type MarkRecord, summarizeMark } from '../store/mark-record';
 import { applyHideMark, type Hide, toLaterHide } from './hides';
@@ -66,9 +66,10 @@ export class HiddenEntries {
   private readonly withheldLinesByProject = new Map<string, number[]>();
   /** For each project, the sequence number of a version each time that it was erased or hidden. The lists only grow. */
   readonly withheldLines: ReadonlyMap<string, readonly number[]> = this.withheldLinesByProject;
-  private readonly publicMarksBySequence = new Map<number, LogLine>();
   /** The marks that have an operator's reason for a hide, as readers get them, by sequence number. */
-  readonly publicMarks: ReadonlyMap<number, LogLine> = this.publicMarksBySequence;
+  private readonly publicMarks = new Map<number, LogLine>();
+  /** The version to which an unhide has moved each note, by the ID of the note's line. See `move-notes.ts`. */
+  private readonly noteTargets = new Map<string, VersionName>();
   /** The digest of each project's last mark that may have changed what its authors are told. */
   private readonly hideRevisions = new Map<string, string>();
   /** Each note's sequence number and the key of its version, by the ID of its line. */
@@ -142,6 +143,23 @@ export class HiddenEntries {
     return new HubError('invalid', `${problem} ${SHARE_AGAIN_ADVICE}`);
   }
 
+  /** Returns lines as readers get them. It doesn't leave out those that are withheld. */
+  toPublicLines(lines: readonly LogLine[]): readonly LogLine[] {
+    if (this.publicMarks.size === 0 && this.noteTargets.size === 0) return lines;
+    return lines.map((line) => {
+      const target = line.type === 'mark' ? this.findNoteTarget(line.id) : undefined;
+      return target === undefined ? (this.publicMarks.get(line.sequence) ?? line) : toMovedNote(line, target.id);
+    });
+  }
+
+  /** Returns the readable version that has a note, if the note's own version is hidden. */
+  private findNoteTarget(id: string): VersionName | undefined {
+    const target = this.noteTargets.get(id);
+    if (target === undefined || this.hiddenKeys.has(entryKey(target))) return undefined;
+    const { key = '' } = this.notesById.get(id) ?? {};
+    return this.hiddenKeys.has(key) && !this.redactedAt.has(key) ? target : undefined;
+  }
+
   /** Returns the client that has redacted a version, by the version's key. */
   findEraser(key: string): string | undefined {
     return this.erasers.get(key);
@@ -163,6 +181,11 @@ export class HiddenEntries {
 
   findSequence(version: VersionName): number | undefined {
     return this.sequencesByKey.get(entryKey(version));
+  }
+
+  /** @param id that of the note's line */
+  findNoteSequence(id: string): number | undefined {
+    return this.notesById.get(id)?.sequence;
   }
 
   /** @returns undefined if none of the project's entries was ever hidden */
@@ -207,10 +230,14 @@ export class HiddenEntries {
     this.withheldLinesByProject.set(project, lines);
   }
 
-  private addNote(key: string, { id, sequence }: LogLine): void {
+  private linkNote(key: string, id: string): void {
     const ids = this.noteIds.get(key) ?? [];
     ids.push(id);
     this.noteIds.set(key, ids);
+  }
+
+  private addNote(key: string, { id, sequence }: LogLine): void {
+    this.linkNote(key, id);
     this.notesById.set(id, { sequence, key });
     this.updateNote(id);
   }
@@ -223,7 +250,8 @@ export class HiddenEntries {
     const note = this.notesById.get(id);
     if (note === undefined) return;
     const { sequence, key } = note;
-    if (this.hiddenKeys.has(key) || this.hiddenNoteIds.has(id)) this.hiddenSequences.add(sequence);
+    const hasWithheldVersion = this.hiddenKeys.has(key) && this.findNoteTarget(id) === undefined;
+    if (hasWithheldVersion || this.hiddenNoteIds.has(id)) this.hiddenSequences.add(sequence);
     else if (!this.redactedSequences.has(sequence)) this.hiddenSequences.delete(sequence);
   }
 
@@ -317,13 +345,23 @@ export class HiddenEntries {
       return;
     }
 
+    if (mark.moved_to !== undefined) {
+      const target = { origin, id: mark.moved_to };
+      for (const id of mark.note_ids ?? []) {
+        this.noteTargets.set(id, target);
+        this.linkNote(entryKey(target), id);
+        this.updateNote(id);
+      }
+      return;
+    }
+
     // Remember when entries were redacted or hidden. A mark with `notes` erases only notes, and no entry.
     const storedMark = parseStoredEntry(line);
     const { client, content, timestamp, received_at } = storedMark;
     const record = summarizeMark(mark, storedMark);
     if (record !== undefined) this.applyHide(record, awaited);
     const publicMark = kind === 'redacted' ? undefined : toPublicMark(line);
-    if (publicMark !== undefined) this.publicMarksBySequence.set(line.sequence, publicMark);
+    if (publicMark !== undefined) this.publicMarks.set(line.sequence, publicMark);
     // A redaction ends a notice too.
     const isAboutEntries = ids.length + awaited.length > 0;
     if (isAboutEntries && (kind === 'hidden' || this.hideRevisions.has(origin)))
@@ -359,6 +397,11 @@ export class HiddenEntries {
       if (withholds) this.hiddenSequences.add(sequence);
       if (kind === 'shown' && !this.redactedSequences.has(sequence)) this.hiddenSequences.delete(sequence);
     }
-    for (const id of keys.flatMap((key) => this.noteIds.get(key) ?? [])) this.updateNote(id);
+    for (const id of keys.flatMap((key) => this.noteIds.get(key) ?? [])) {
+      // The next unhide decides anew which notes come with the entry.
+      const target = this.noteTargets.get(id);
+      if (withholds && target !== undefined && keys.includes(entryKey(target))) this.noteTargets.delete(id);
+      this.updateNote(id);
+    }
   }
 }

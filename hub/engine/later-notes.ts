@@ -1,7 +1,4 @@
-/**
- * Keeps the replies, flags and answers that a replaced log has and the backup lacks. Clients resend their entries after a
- * restore, but not their notes, because they can't know which of those were erased. The replaced log does know.
- */
+/** Keeps the replies, flags and answers that a replaced log has and the backup lacks, so that nobody has to resend them. */
 
 import * as z from 'zod';
 import { tryParseJson } from '../../core/base/try-parse-json';
@@ -13,11 +10,11 @@ import { stampedFields, stampedMarkSchema } from '../../core/model/protocol/requ
 import { nodeDisk } from '../data-dir/disk';
 import type { StampedMark } from '../state/commands';
 import { readFileChunks } from '../store/integrity/read-chunks';
-import { parseStoredEntry } from '../store/log-reader';
 import { importEntries } from './import-entries';
 import type { LogEngine } from './log-engine';
 import { type GuardedLog, openMarkedLog } from './marked-log';
 import { getLastReceivedAt } from './replay-marks';
+import { storeReturningNote } from './returning-notes';
 
 const lineSchema = z.object({ content: z.string(), content_sha256: z.string(), received_at: z.string() });
 const versionSchema = z.object(stampedFields);
@@ -25,8 +22,8 @@ const versionSchema = z.object(stampedFields);
 /** What the replaced logs received after the backup, without what is erased or corrupt. Both are by entry key. */
 export interface LaterLines {
   readonly versions: Map<string, StampedEntry>;
-  /** Oldest first. */
-  readonly notes: Map<string, StampedMark>;
+  /** Oldest first, each with the time at which a hub first received it. */
+  readonly notes: Map<string, { readonly note: StampedMark; readonly at: string }>;
 }
 
 function addLine({ versions, notes }: LaterLines, value: unknown, backupEnd: { time: string; sequence: number }): void {
@@ -40,8 +37,9 @@ function addLine({ versions, notes }: LaterLines, value: unknown, backupEnd: { t
   const note = stampedMarkSchema.safeParse(value).data;
   if (note === undefined || !isNoteKind(decodeMark(note.mark).kind)) return;
   // A restatement stands for an erased flag or answer. If the backup has that note, erasing it again restates it.
-  const { restates, ...mark } = note.mark;
-  if (restates === undefined || restates.sequence > backupEnd.sequence) notes.set(entryKey(note), { ...note, mark });
+  const { restates, resent } = note.mark;
+  if (restates !== undefined && restates.sequence <= backupEnd.sequence) return;
+  notes.set(entryKey(note), { note, at: (restates ?? resent)?.at ?? line.received_at });
 }
 
 /**
@@ -76,16 +74,11 @@ async function storeMissingVersions(log: GuardedLog, { versions }: LaterLines, k
 export async function storeLaterNotes(engine: LogEngine, later: LaterLines): Promise<number> {
   const log = await openMarkedLog(engine);
   let count = 0;
-  for (const note of later.notes.values()) {
+  for (const { note, at } of later.notes.values()) {
     if ((await engine.find(note)) !== undefined) continue;
     const { origin, ids } = decodeMark(note.mark);
-    const name = { origin, id: ids[0] ?? '' };
-    await storeMissingVersions(log, later, entryKey(name));
-
-    const line = await engine.find(name);
-    if (line === undefined || parseStoredEntry(line).content.trim() === '') continue;
-    const result = await engine.propose({ kind: 'mark', mark: note });
-    if (result.kind === 'marked') count++;
+    await storeMissingVersions(log, later, entryKey({ origin, id: ids[0] ?? '' }));
+    if ((await storeReturningNote(log, note, at)) === 'stored') count++;
   }
   return count;
 }

@@ -15,6 +15,7 @@ import type { ClientDirectory } from '../state/client-directory';
 import type { Command, CommandResult } from '../state/commands';
 import type { HubState } from '../state/hub-state';
 import type { LogReader } from '../store/log-reader';
+import type { PositionTable, UserPositions } from '../store/position-table';
 import type { VersionsByKey } from '../store/quarantined-versions';
 import type { Store } from '../store/store';
 
@@ -51,6 +52,12 @@ export interface LogEngine extends LogReader {
   readonly catchUp: () => Promise<void>;
   readonly status: () => EngineStatus;
   readonly clients: ClientDirectory;
+  readonly positions: PositionTable;
+  /**
+   * Moves a user's positions on all nodes. Resolves when that is durable.
+   * @throws HubError
+   */
+  readonly addPositions: (change: UserPositions) => Promise<void>;
   /**
    * Loads client changes made by other hub processes. Absent if there are no other processes.
    * @throws HubError
@@ -104,6 +111,7 @@ export const createStoreAccessors = (store: Store, state: HubState) =>
   ({
     hubId: store.hubId,
     clients: state.directory,
+    positions: store.positions,
     head: () => state.head,
     readAfter: (sequence, maxBytes) => store.readAfter(sequence, maxBytes),
     readLines: (sequences) => store.readLines(sequences),

@@ -14,6 +14,7 @@ import {
   type EntryName,
   isEntryType,
   type Mark,
+  type Resend,
   type StoredEntry,
 } from '../../core/model/entry/entry';
 import { decodeMark } from '../../core/model/entry/mark-form';
@@ -24,16 +25,30 @@ import { type LogLine, type LogReader, readPages, parseLineTail, parseStoredEntr
 /** The maximum number of quotations indexed per entry, which limits memory use. */
 const MAX_QUOTES = 100;
 
-type MarkLine = Pick<StoredEntry, 'client' | 'content'> & { readonly mark?: Mark };
+type MarkLine = Pick<StoredEntry, 'id' | 'client' | 'content'> & { readonly mark?: Mark };
 
 /** The line of a flag, a clearing or a reply, without its text. */
 export interface NoteLine extends Pick<StoredEntry, 'origin' | 'id' | 'sequence' | 'client'> {
   readonly kind: NoteKind;
+  /** When a hub first received it. */
   readonly at: string;
+  readonly resent?: Resend | undefined;
   /** The version that it marks. */
   readonly entry: EntryName;
   /** False if it never had any, or it was erased. */
   hasText: boolean;
+}
+
+/** @returns undefined for any other mark */
+export function toNoteLine(line: StoredEntry, mark: Mark): NoteLine | undefined {
+  const { origin, id, sequence, client, content } = line;
+  const { kind, resent } = mark;
+  if (!isNoteKind(kind)) return undefined;
+
+  const entry = { origin: mark.origin, type: mark.type, id: mark.ids[0] ?? '' };
+  // A flag without text has its kind, such as "outdated", as its content. An erased note has only spaces.
+  const hasText = (kind === 'reply' || content !== kind) && content.trim() !== '';
+  return { origin, id, sequence, client, kind, at: resent?.at ?? line.received_at, resent, entry, hasText };
 }
 
 export class LogSummary {
@@ -148,31 +163,28 @@ export class LogSummary {
   private indexMark({ bytes, sequence }: LogLine): void {
     const line = parseStoredEntry({ bytes });
     if (line.mark === undefined) return;
-    const { client, content } = line;
+    const { id: markId, client, content } = line;
     const mark = decodeMark(line.mark);
     this.indexNote(line, mark);
-    if (mark.kind === 'reply') return;
-    const change = { sequence, mark: { client, content, mark } };
+    if (mark.kind === 'reply' || mark.resent?.overtaken === true) return;
+    const change = { sequence, mark: { id: markId, client, content, mark } };
     for (const id of mark.ids) this.lastChanges.set(entryKey({ origin: mark.origin, id }), change);
   }
 
-  private indexNote({ origin, id, sequence, client, content, received_at: at }: StoredEntry, mark: Mark): void {
-    const { kind, type, ids, notes, sequences = [] } = mark;
+  private indexNote(line: StoredEntry, mark: Mark): void {
+    const { notes, sequences = [] } = mark;
     // A mark with `notes` erases their text. Its `sequences` are then those of the notes.
     for (const erasedSequence of notes === undefined ? [] : sequences) {
       const erased = this.notesBySequence.get(erasedSequence);
       if (erased !== undefined) erased.hasText = false;
     }
-    if (!isNoteKind(kind)) return;
+    const note = toNoteLine(line, mark);
+    if (note === undefined) return;
 
-    const entry = { origin: mark.origin, type, id: ids[0] ?? '' };
-    // A flag without text has its kind, such as "outdated", as its content. An erased note has only spaces.
-    const hasText = (kind === 'reply' || content !== kind) && content.trim() !== '';
-    const note: NoteLine = { origin, id, sequence, client, kind, at, entry, hasText };
-    this.notesBySequence.set(sequence, note);
-    const versionNotes = this.notesByVersion.get(entryKey(entry)) ?? [];
+    this.notesBySequence.set(note.sequence, note);
+    const versionNotes = this.notesByVersion.get(entryKey(note.entry)) ?? [];
     versionNotes.push(note);
-    this.notesByVersion.set(entryKey(entry), versionNotes);
+    this.notesByVersion.set(entryKey(note.entry), versionNotes);
   }
 
   private indexCopies({ bytes, origin, id }: LogLine): void {

@@ -36,13 +36,14 @@ import { type LogLine, readPages, StoredLine, parseLineTail, parseStoredEntry } 
 import { eraseNote, eraseNotesOf, eraseWithEntry, listNotesWithText, type NoteEraser } from './erase-notes';
 import type { HiddenEntries } from './hidden-entries';
 import { appendNoteMarks } from './hide-notes';
-import { addLaterVersions, listOutgrown, readEntries } from './hide-versions';
+import { addLaterVersions, listOutgrown, readEntries, type VersionState } from './hide-versions';
 import { appendHideMarks, toLaterTime } from './hides';
 import { executeCommand, type LogEngine } from './log-engine';
 import { LogSummary, type NoteLine } from './log-summary';
 import { linkLostVersions, type MarkedLog } from './marked-log';
+import { moveNotes, type NoteMove, planNoteMove } from './move-notes';
 import { rememberLines } from './remember-lines';
-import { checkTakesNotes, eraseLateNote } from './write-notes';
+import { checkTakesNotes, eraseLateNote, findEarlierAttempt } from './write-notes';
 
 type Selection = MarkRequest['of'];
 
@@ -285,13 +286,15 @@ async function proposeMark(
   { client, ownership }: MarkAuthor,
   target: MarkTarget,
   timestamp = new Date().toISOString(),
-): Promise<void> {
+): Promise<string> {
   const { mark: kind } = request;
+  const id = (changesFlag(kind) ? request.note_id : undefined) ?? randomUUID();
   const content = getMarkContent(request);
   checkContent(content);
   const origin = ownership?.project ?? target.origin;
-  const mark = { id: randomUUID(), origin, client, timestamp, content, mark: { kind, ...target } };
+  const mark = { id, origin, client, timestamp, content, mark: { kind, ...target } };
   await executeCommand(engine, { kind: 'mark', mark }, 'marked');
+  return id;
 }
 
 async function flagEntry(context: MarkContext, request: MarkRequest): Promise<MarkReport> {
@@ -300,15 +303,17 @@ async function flagEntry(context: MarkContext, request: MarkRequest): Promise<Ma
   if (origin === undefined || type === undefined || id === undefined) {
     throw new HubError('invalid', `To mark an entry as ${request.mark}, specify its project, type and ID.`);
   }
-  await checkTakesNotes(context, context.hiddenEntries.sequences, { origin, type, id });
+  await checkTakesNotes(context, { origin, type, id });
 
-  // Skip the mark if it repeats the entry's last one, so that a retried request adds nothing.
-  const { client, content, mark } = (await summary.findLastMark(entryKey({ origin, id }))) ?? {};
+  // Skip the mark if the hub has its ID or it repeats the entry's last one, so that a retried request adds nothing.
+  const { id: lastId, client, content, mark } = (await summary.findLastMark(entryKey({ origin, id }))) ?? {};
   const isSameMark = mark?.kind === request.mark && mark.type === type && mark.ids.includes(id);
   const isRepeated = isSameMark && client === author.client && content === getMarkContent(request);
-  if (!isRepeated) await proposeMark(engine, request, author, { origin, type, ids: [id] });
+  let noteId = (await findEarlierAttempt(context, request.note_id))?.id;
+  if (isRepeated) noteId ??= lastId;
+  noteId ??= await proposeMark(engine, request, author, { origin, type, ids: [id] });
   await eraseLateNote(context, { origin, id });
-  return { count: 1, entries: [], others: [] };
+  return { count: 1, entries: [], others: [], note_id: noteId };
 }
 
 /**
@@ -423,16 +428,72 @@ async function findPersonsNotes({ summary, author }: MarkContext, selection: Sel
   return notes;
 }
 
+/** @returns `found` has only the versions that the log has */
+async function selectVersions(context: MarkContext, selection: Selection) {
+  const found = await findEntries(context, selection);
+  const isFound = selection.id !== undefined && found.length > 0;
+  return { found, selected: isFound ? found : [...found, ...findMarkedVersions(context, selection)] };
+}
+
+type Entries = readonly (readonly VersionState[])[];
+type SelectedVersions = readonly Pick<EntryName, 'origin' | 'id'>[];
+
+/** @returns `versions` has the selected versions and all that follow them, and `covered` those that get a mark */
+function findCoverage({ author }: MarkContext, request: MarkRequest, selected: SelectedVersions, entries: Entries) {
+  const selectedKeys = new Set(selected.map(entryKey));
+  const versions = entries
+    .flatMap((entry) => (request.of.id === undefined ? addLaterVersions(entry, selectedKeys) : entry))
+    .filter((version) => selectedKeys.has(entryKey(version)) || canRead(author.readFilter, version));
+  const coversAll = request.mark === 'hidden' || request.all_versions === true;
+  const outgrown = new Set(coversAll ? [] : entries.flatMap(listOutgrown));
+  return { versions, covered: versions.filter((version) => !outgrown.has(version)) };
+}
+
+async function planNoteMoves(context: MarkContext, request: MarkRequest, selected: SelectedVersions) {
+  const entries = await readEntries(context, selected);
+  const unhidden = new Set(findCoverage(context, request, selected, entries).covered);
+  const moves: NoteMove[] = [];
+  for (const entry of entries) {
+    const move = await planNoteMove(context, entry, unhidden);
+    if (move !== undefined) moves.push(move);
+  }
+  return moves;
+}
+
+/** Lists the texts that an unhide would show, although they are on versions that would stay hidden. */
+export async function listUnhideNotes(log: MarkedLog, selection: Selection, author: MarkAuthor) {
+  const context = { ...log, author };
+  const request = { mark: 'shown', reason: '', of: selection } as const;
+  checkAuthorPermission(author, request);
+  const moves = await planNoteMoves(context, request, (await selectVersions(context, selection)).selected);
+  const notes = moves.flatMap((move) => move.notes).filter(({ text }) => text !== '');
+  const listed = notes.slice(0, MAX_LISTED_ENTRIES).map(({ sequence, client, text }) => ({ sequence, client, text }));
+  return { notes: listed, count: notes.length };
+}
+
+async function keepConversations(context: MarkContext, request: MarkRequest, selected: SelectedVersions) {
+  let keptCount = 0;
+  let hiddenCount = 0;
+  for (const move of await planNoteMoves(context, request, selected)) {
+    hiddenCount += move.repeatCount;
+    if (request.without_notes === true) {
+      hiddenCount += move.notes.length;
+      continue;
+    }
+    await moveNotes(context, move, context.author.client);
+    keptCount += move.notes.length;
+  }
+  return { ...(keptCount > 0 && { kept_notes: keptCount }), ...(hiddenCount > 0 && { hidden_notes: hiddenCount }) };
+}
+
 async function hideOrUnhide(context: MarkContext, request: MarkRequest): Promise<MarkReport> {
   const { engine, hiddenEntries, author } = context;
-  const { id, person } = request.of;
+  const { person } = request.of;
   checkContent(getMarkContent(request));
   const reason = normalizeContent(request.reason);
   const details = { ...(reason !== '' && { reason }), ...(person !== undefined && { person }) };
 
-  const found = await findEntries(context, request.of);
-  const isFound = id !== undefined && found.length > 0;
-  const selected = isFound ? found : [...found, ...findMarkedVersions(context, request.of)];
+  const { found, selected } = await selectVersions(context, request.of);
   const notes = await findPersonsNotes(context, request.of);
   if (selected.length + notes.length === 0) throw createNoEntriesError(request.of);
 
@@ -440,6 +501,7 @@ async function hideOrUnhide(context: MarkContext, request: MarkRequest): Promise
   const unmarkedNotes = notes.filter((note) => hiddenEntries.hiddenNoteIds.has(note.id) !== (kind === 'hidden'));
   await appendNoteMarks(engine, unmarkedNotes, kind, { client: author.client, details });
 
+  const noteCounts = kind === 'shown' ? await keepConversations(context, request, selected) : {};
   const { covered, entryCount, stillHidden } = await markVersions(context, request, selected, details);
   const coveredKeys = new Set(covered.map(entryKey));
   return {
@@ -449,6 +511,7 @@ async function hideOrUnhide(context: MarkContext, request: MarkRequest): Promise
     others: [],
     ...(stillHidden > 0 && { still_hidden: stillHidden }),
     ...(notes.length > 0 && { notes: notes.length }),
+    ...noteCounts,
   };
 }
 
@@ -456,23 +519,18 @@ async function hideOrUnhide(context: MarkContext, request: MarkRequest): Promise
 async function markVersions(
   context: MarkContext,
   request: MarkRequest,
-  selected: readonly Pick<EntryName, 'origin' | 'id'>[],
+  selected: SelectedVersions,
   details: HideDetails,
 ): Promise<{ readonly covered: readonly EntryName[]; readonly entryCount: number; readonly stillHidden: number }> {
   const { engine, author } = context;
   const isHidden = request.mark === 'hidden';
   const isOneEntry = request.of.id !== undefined;
-  const selectedKeys = new Set(selected.map(entryKey));
 
   // The hub covers the versions that arrive after a hide. Another round covers those that arrive just before it.
   let entries = await readEntries(context, selected);
   const at = toLaterTime(new Date().toISOString(), entries.flat());
   for (let round = 1; ; round++) {
-    const versions = entries
-      .flatMap((entry) => (isOneEntry ? entry : addLaterVersions(entry, selectedKeys)))
-      .filter((version) => selectedKeys.has(entryKey(version)) || canRead(author.readFilter, version));
-    const outgrown = new Set(isHidden || request.all_versions === true ? [] : entries.flatMap(listOutgrown));
-    const covered = versions.filter((version) => !outgrown.has(version));
+    const { versions, covered } = findCoverage(context, request, selected, entries);
     const unmarked = covered.filter((version) => version.isHidden !== isHidden);
 
     for (const version of isHidden && isOneEntry ? unmarked : []) {

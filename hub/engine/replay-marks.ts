@@ -128,7 +128,7 @@ function parseEntryKey(key: string): { readonly origin: string; readonly id: str
 async function findLost(engine: LogEngine, withheld: WithheldEntries): Promise<WithheldEntries> {
   const lostEntries = new Map(withheld);
   for (const [key, mark] of withheld) {
-    // No client resends a note.
+    // `lost-notes.ts` keeps an erased note from returning.
     if (mark === 'erased_note' || (await engine.find(parseEntryKey(key))) !== undefined) lostEntries.delete(key);
   }
   return lostEntries;

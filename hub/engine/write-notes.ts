@@ -1,21 +1,25 @@
 /** Stores replies, erases a user's own notes, and has the checks that every new note passes. */
 
+import { randomUUID } from 'node:crypto';
 import { HubError } from '../../core/base/errors';
 import { entryKey, type EntryName } from '../../core/model/entry/entry';
 import { encodeMark } from '../../core/model/entry/mark-form';
-import type { ReplyText } from '../../core/model/entry/notes';
+import { isNoteBy, type ReplyText } from '../../core/model/entry/notes';
 import { toSafeName } from '../../core/model/entry/untrusted-text';
 import type { VersionName } from '../../core/model/lifecycle/lifecycle';
 import { canRead, type ReadFilter } from '../../core/model/protocol/read-access';
 import { createUnknownEntryError } from '../state/hub-state';
 import { parseStoredEntry } from '../store/log-reader';
 import { appendMark, eraseNote, eraseNotesOf } from './erase-notes';
+import type { HiddenEntries } from './hidden-entries';
 import type { LogEngine } from './log-engine';
 import type { LogSummary, NoteLine } from './log-summary';
+import { readLostNotes } from './lost-notes';
 
 export interface NoteContext {
   readonly engine: LogEngine;
   readonly summary: LogSummary;
+  readonly hiddenEntries: HiddenEntries;
   readonly author: { readonly client: string; readonly readFilter: ReadFilter };
 }
 
@@ -29,8 +33,7 @@ function createWithheldError(key: string, warning = ''): HubError {
 
 /** @throws HubError `invalid` if the author can't read the version, or it is withheld */
 export async function checkTakesNotes(
-  { engine, author }: NoteContext,
-  hiddenSequences: ReadonlySet<number>,
+  { engine, hiddenEntries, author }: NoteContext,
   version: EntryName,
 ): Promise<void> {
   // Respond as if the ID didn't exist, to avoid revealing the entry.
@@ -40,7 +43,8 @@ export async function checkTakesNotes(
   // Reject notes on withheld entries here, not in the state machine. Older versions stored such flags, and those must
   // still replay unchanged.
   const line = await engine.find(version);
-  if (line?.type === version.type && hiddenSequences.has(line.sequence)) throw createWithheldError(entryKey(version));
+  if (line?.type === version.type && hiddenEntries.sequences.has(line.sequence))
+    throw createWithheldError(entryKey(version));
 }
 
 /**
@@ -66,38 +70,59 @@ async function findSameReply(context: NoteContext, version: EntryName, text: str
 }
 
 /**
- * Stores a reply, unless it repeats the last note, so that a retried request adds nothing.
+ * Finds the note that an earlier attempt has stored. If that is still on its way, the state machine drops the second.
+ * @throws HubError `id_conflict` if the ID is that of another user's note
  */
+export async function findEarlierAttempt(context: NoteContext, id: string | undefined): Promise<NoteLine | undefined> {
+  const { engine, summary, hiddenEntries, author } = context;
+  if (id === undefined) return undefined;
+  const sequence = hiddenEntries.findNoteSequence(id);
+  const stored = sequence === undefined ? undefined : await summary.findNote(sequence);
+
+  const note = stored ?? readLostNotes(engine).get(id);
+  if (note === undefined || isNoteBy(note, author.client)) return stored;
+  throw new HubError('id_conflict', `Another user's note has the ID ${id}.`);
+}
+
+export interface NewReply extends ReplyText {
+  readonly note_id?: string | undefined;
+}
+
+/** Stores a reply, unless the hub has its ID or it repeats the last note, so that a retried request adds nothing. */
 export async function storeReply(
   context: NoteContext,
-  hiddenSequences: ReadonlySet<number>,
   version: EntryName,
-  { text, format }: ReplyText,
-): Promise<{ readonly sequence: number; readonly repeated?: true }> {
-  await checkTakesNotes(context, hiddenSequences, version);
-  const sameReply = await findSameReply(context, version, text);
-  if (sameReply !== undefined) return { sequence: sameReply.sequence, repeated: true };
+  { text, format, note_id }: NewReply,
+): Promise<{ readonly sequence: number; readonly note_id: string; readonly repeated?: true }> {
+  await checkTakesNotes(context, version);
+  const sameReply = (await findEarlierAttempt(context, note_id)) ?? (await findSameReply(context, version, text));
+  if (sameReply !== undefined) return { sequence: sameReply.sequence, note_id: sameReply.id, repeated: true };
 
   const { origin, type, id } = version;
   const mark = encodeMark({ kind: 'reply', origin, type, ids: [id], format });
-  const sequence = await appendMark(context.engine, { origin, client: context.author.client, content: text, mark });
+  const noteId = note_id ?? randomUUID();
+  const line = { origin, client: context.author.client, content: text, mark };
+  const sequence = await appendMark(context.engine, line, noteId);
   await eraseLateNote(context, version);
-  return { sequence };
+  return { sequence, note_id: noteId };
 }
 
 /**
  * Erases a note for its writer, who may do so even after losing access to its entry.
+ * @returns the note's ID
  * @throws HubError `invalid` if there is no such note, or another user wrote it
  */
 export async function eraseOwnNote(
   { engine, summary, author }: NoteContext,
   sequence: number,
   isOwnClient: (client: string) => boolean,
-): Promise<void> {
+): Promise<string> {
   await engine.catchUp();
   const note = await summary.findNote(sequence);
-  if (note !== undefined && isOwnClient(note.client))
-    return eraseNote({ engine, summary, client: author.client, content: 'redacted' }, note);
+  if (note !== undefined && isOwnClient(note.client)) {
+    await eraseNote({ engine, summary, client: author.client, content: 'redacted' }, note);
+    return note.id;
+  }
 
   if (note === undefined || !canRead(author.readFilter, note.entry))
     throw new HubError('invalid', `Note ${sequence} was not found on this hub.`, { subcode: 'unknown_entry' });

@@ -30,7 +30,14 @@ export const ACCESS_STATE = 'access_state';
 export const MARK_STATE = 'mark_state';
 export const SESSION_STATE = 'session_state';
 export const GUIDE_STATE = 'guide_state';
-export const RECOVERY_RECORDS: ReadonlySet<string> = new Set([ACCESS_STATE, MARK_STATE, SESSION_STATE, GUIDE_STATE]);
+export const NOTE_STATE = 'note_state';
+export const RECOVERY_RECORDS: ReadonlySet<string> = new Set([
+  ACCESS_STATE,
+  MARK_STATE,
+  SESSION_STATE,
+  GUIDE_STATE,
+  NOTE_STATE,
+]);
 /** The event for a guide that is hidden, unhidden or redacted, which a restore also replays. */
 export const GUIDE_MARK = 'guide_mark';
 /** The events whose effects are also captured in recovery records. */

@@ -9,7 +9,7 @@ import { createChatActions } from '../chat/chat-actions';
 import type { ChatAdmin } from '../chat/chat-admin';
 import type { AdminRequest } from '../cluster/cluster-admin';
 import type { ClusterNode } from '../cluster/open';
-import { importEntries, importSchema } from '../engine/import-entries';
+import { importEntries, importNotes, importNotesSchema, importSchema } from '../engine/import-entries';
 import { reportUnconfirmedNodes } from '../engine/log-engine';
 import { createMirrorActions } from '../mirror/mirror-actions';
 import type { MirrorService } from '../mirror/mirror-service';
@@ -100,6 +100,7 @@ export function createControlActions(deps: ControlDeps): ReadonlyMap<string, Con
     import: createAction(importSchema, async ({ entries }) => ({
       results: await importEntries(deps, entries as readonly StampedEntry[]),
     })),
+    import_notes: createAction(importNotesSchema, async ({ notes }) => ({ results: await importNotes(deps, notes) })),
     ...createMirrorActions(deps.mirrors),
     ...createOrganizationActions(deps.organizations, deps.mirrors),
     ...createChatActions(deps.chats),

@@ -12,13 +12,20 @@ import { readListFile, writeListFile } from '../data-dir/list-file';
 import { DATABASE_LOSS, type DatabaseLoss } from '../data-dir/seen-database';
 import { readLaterLines, storeLaterNotes } from '../engine/later-notes';
 import { executeCommand, type LogEngine } from '../engine/log-engine';
+import { recordLostNotes } from '../engine/lost-notes';
 import { replayMarks } from '../engine/replay-marks';
-import { listAuditFiles, MARK_STATE } from '../monitoring/audit-log';
+import { listAuditFiles, MARK_STATE, NOTE_STATE } from '../monitoring/audit-log';
 import { listMissingHashes } from '../state/erased-lines';
 import { addHolds, type GuideHold } from '../state/guide-holds';
 import { readWithheldEntries, type WithheldEntries } from '../store/import';
 import { listReplacedLogs } from '../store/log-copies';
-import { type AuditHistory, getTextField, NO_HISTORY, readRecentHistory } from '../store/replay/audit-history';
+import {
+  type AuditHistory,
+  getTextField,
+  NO_HISTORY,
+  readAuditHistory,
+  readRecentHistory,
+} from '../store/replay/audit-history';
 import { addLoggedHolds, replayGuideMarks } from '../store/replay/guide-marks';
 import type { RedoItem } from '../store/replay/redo';
 import { type LoggedWithheld, readLoggedWithheld } from '../store/replay/withheld-records';
@@ -39,6 +46,8 @@ export interface Recovery extends Changes {
   markCount: number;
   /** The number of notes that a restore took from the log that it replaced. Undefined if there is no such log. */
   noteCount?: number;
+  /** The number of lost notes that their writers may resend. */
+  lostNoteCount: number;
   /** The marks that couldn't be repeated. */
   readonly redoItems: RedoItem[];
   /** A single hub's guide holds. Record these, even if their file is corrupt, or the next start won't find them. */
@@ -66,7 +75,7 @@ async function lacksMarks(engine: LogEngine, { lines, firstTime }: AuditHistory)
 
   const storedIds = new Set((await engine.marks()).map(({ id }) => id));
   for (const line of lines) {
-    if (line.event !== MARK_STATE || line['hub'] !== engine.hubId) continue;
+    if (![MARK_STATE, NOTE_STATE].includes(line.event) || line['hub'] !== engine.hubId) continue;
     const id = getTextField(line, 'id');
     if (id !== undefined && !storedIds.has(id)) return true;
   }
@@ -151,6 +160,7 @@ export async function recover(engine: LogEngine, options: RecoveryOptions): Prom
     repeated: [],
     failed: [],
     markCount: 0,
+    lostNoteCount: 0,
     redoItems: [],
     holds: [],
     hasUnreadableRecords: logged.isIncomplete,
@@ -165,6 +175,13 @@ export async function recover(engine: LogEngine, options: RecoveryOptions): Prom
   await repeatErasedLines(engine, logged, recovery);
   if (replacedLogs.length > 0) await recoverFromReplacedLogs(engine, history, replacedLogs, recovery);
   else if (mayLackMarks) await repeatMarks(engine, history, [], recovery);
+
+  if (mayLackMarks) {
+    // A start doesn't record the notes again, so the lines before the last one count too.
+    const readAll = (): Promise<AuditHistory> =>
+      readAuditHistory(listAuditFiles(dataDir)).catch(onHubError(() => history));
+    recovery.lostNoteCount = await recordLostNotes(engine, restore?.history ?? (await readAll()));
+  }
 
   // With a database, the holds are shared items, and `SharedState` restores those.
   if (hasDatabase) recovery.loss = await reportLoss(engine, dataDir, recovery, lostAccess !== undefined);

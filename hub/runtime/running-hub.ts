@@ -4,6 +4,7 @@
  */
 
 import type { Logger } from 'pino';
+import { onHubError } from '../../core/base/errors';
 import { HEARTBEAT_INTERVAL_MS, MAX_BATCH_ENTRIES, MAX_CONTENT_BYTES, MAX_FRAME_BYTES } from '../../core/base/limits';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { hashHostName } from '../../core/machine/host-name-hash';
@@ -74,8 +75,11 @@ import { WebUiRoutes } from '../server/web-ui-routes';
 import { WebUiSignIn } from '../server/web-ui-sign-in';
 import { ProviderKeys } from '../sign-in/provider-keys';
 import type { SignInContext } from '../sign-in/sign-in-context';
-import { LeftoverReplies } from '../upgrade/leftover-replies';
+import { isRemovedUser } from '../state/user-rows';
+import { moveDoneLists } from '../upgrade/done-lists';
+import { eraseLeftoverReplies } from '../upgrade/leftover-replies';
 import { shareLists } from '../upgrade/share-lists';
+import { UpgradeJob } from '../upgrade/upgrade-job';
 import { HubStats, type NodeSample, toNodeSamples, toPersonRows } from '../web-data/hub-stats';
 import { IndexService } from '../web-data/index-service';
 import { createSaltSource } from '../withholding/project-salts';
@@ -148,7 +152,7 @@ export class RunningHub {
   private readonly organizations: OrganizationService;
   private readonly chatPoster: ChatPoster;
   private readonly chats: ChatAdmin;
-  private readonly leftoverReplies: LeftoverReplies;
+  private readonly upgradeJobs: readonly UpgradeJob[];
   private readonly trustCheckTimer = setInterval(() => this.checkSessions(), TRUST_CHECK_MS).unref();
   /** The components to close, in order, once the server has closed. */
   private readonly components: readonly ({ close: () => void | Promise<void> } | undefined)[];
@@ -183,6 +187,8 @@ export class RunningHub {
     engine.onClients(() => sessions.reportArchived());
     engine.onClients(() => sessions.reportHeld());
     engine.onClients(() => sessions.reportMentions());
+    engine.positions.on('moved', (change) => sessions.reportMentions(change));
+    engine.onClients(() => void this.forgetRemovedUsers().catch(crash));
     engine.onClients(() => {
       const mirrorsWithGuides = engine.clients
         .listMirrors()
@@ -207,6 +213,7 @@ export class RunningHub {
       log: engine,
       hiddenSequences: hiddenEntries.sequences,
       hiddenKeys: hiddenEntries.keys,
+      toPublicLines: (lines) => hiddenEntries.toPublicLines(lines),
       listArchivedProjects: engine.clients.listArchivedProjects,
       findHeldFiles: (reader) => findReadableHeldFiles(engine.clients, reader),
       warn: (err) => log.error({ err }, 'the search index worker failed; it will restart on the next query'),
@@ -250,9 +257,12 @@ export class RunningHub {
     });
 
     const { gate, lastSeen, quota } = context;
-    this.leftoverReplies = new LeftoverReplies(engine, context.summary, hiddenEntries, crash);
+    this.upgradeJobs = [
+      new UpgradeJob(engine, () => eraseLeftoverReplies(engine, context.summary, hiddenEntries), crash),
+      new UpgradeJob(engine, () => moveDoneLists(engine).then(() => true), crash),
+    ];
     this.components = [
-      this.leftoverReplies,
+      ...this.upgradeJobs,
       gate,
       lastSeen,
       quota,
@@ -476,9 +486,17 @@ export class RunningHub {
     };
   }
 
+  /** Each node does this for itself, and at each start, so a failure is made up for. */
+  private async forgetRemovedUsers(): Promise<void> {
+    const { positions, clients } = this.deps.openedEngine.engine;
+    const names = positions.names.filter((name) => isRemovedUser(clients.table, name));
+    if (names.length > 0) await positions.forget(names).catch(onHubError(({ message }) => this.deps.log.warn(message)));
+  }
+
   async listen(host: string, port: number): Promise<number> {
     await this.mirrors.prepare();
-    await this.leftoverReplies.start();
+    await this.forgetRemovedUsers();
+    for (const job of this.upgradeJobs) await job.start();
     const boundPort = await this.server.listen(host, port);
     this.address = createHubAddress(host, boundPort);
     this.mirrors.start();

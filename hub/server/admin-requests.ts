@@ -11,11 +11,12 @@ import type { Credential, Identity } from './authenticator';
 import { acceptCheckout, findProjects } from './checkout-requests';
 import type { ClientAdmin } from './client-admin';
 import type { EntryMarker } from './entry-marker';
-import { type ForYouContext, listUnsubscribed, storeDoneMentions } from './for-you';
+import { type ForYouContext, listUnsubscribed } from './for-you';
 import { listHideNotices } from './hide-reports';
 import { listUserNames } from './mention-names';
 import type { MirrorAdmin } from './mirror-admin';
 import type { AdminResponse, PeopleAdmin } from './people-admin';
+import { addDoneMentions, addPositions, listPositions } from './positions';
 import { linkAccount, linkRepository } from './sign-in-admin';
 
 export interface AdminContext extends ForYouContext {
@@ -69,12 +70,39 @@ export const ADMIN_REQUESTS: { readonly [K in AdminRequestKind]: AdminRequestRul
       ...(await entryMarker.mark(request, caller)),
     }),
   },
+  unhide_notes: {
+    permissions: OPERATORS,
+    cost: 5,
+    isInWebUi: true,
+    handle: async ({ entryMarker }, { of }, caller) => ({
+      kind: 'unhide_notes',
+      ...(await entryMarker.listUnhideNotes(of, caller)),
+    }),
+  },
   reply: {
     permissions: WRITERS,
     cost: 5,
-    handle: async ({ entryMarker }, { to, text, format }, caller) => ({
+    handle: async ({ entryMarker }, { to, text, format, note_id }, caller) => ({
       kind: 'replied',
-      ...(await entryMarker.reply(to, { text, format }, caller)),
+      ...(await entryMarker.reply(to, { text, format, note_id }, caller)),
+    }),
+  },
+  notes_check: {
+    permissions: { client: 'reader', machine: 'reader' },
+    cost: 1,
+    handle: async ({ entryMarker, engine }, { ids }, caller) => ({
+      kind: 'note_states',
+      notes: await entryMarker.checkNotes(ids, caller),
+      head: engine.head().sequence,
+    }),
+  },
+  note_resend: {
+    permissions: WRITERS,
+    cost: 1,
+    handle: async ({ entryMarker, engine }, { id, text }, caller) => ({
+      kind: 'note_states',
+      notes: await entryMarker.resendNote(id, text, caller),
+      head: engine.head().sequence,
     }),
   },
   note_erase: {
@@ -149,11 +177,24 @@ export const ADMIN_REQUESTS: { readonly [K in AdminRequestKind]: AdminRequestRul
     cost: 1,
     handle: (context, { entry }, caller) => ({ kind: 'user_names', ...listUserNames(context, caller, entry) }),
   },
+  positions_get: {
+    permissions: { client: 'reader', machine: 'reader' },
+    cost: 1,
+    handle: (context, _request, caller) => ({ kind: 'positions', positions: listPositions(context, caller) }),
+  },
+  positions_add: {
+    permissions: { client: 'reader', machine: 'reader' },
+    cost: 1,
+    handle: async (context, { positions }, caller) => {
+      await addPositions(context, positions, caller);
+      return { kind: 'positions_added' };
+    },
+  },
   mentions_done: {
     permissions: { client: 'reader', machine: 'reader' },
     cost: 5,
     handle: async (context, { done }, caller) => {
-      await storeDoneMentions(context, done, caller);
+      await addDoneMentions(context, done, caller);
       return { kind: 'mentions_done' };
     },
   },

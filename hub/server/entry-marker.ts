@@ -8,16 +8,16 @@
 
 import { HubError, onHubError } from '../../core/base/errors';
 import { entryKey, type EntryName, type StoredEntry } from '../../core/model/entry/entry';
-import type { ReplyText } from '../../core/model/entry/notes';
 import { parseReplyText } from '../../core/model/protocol/reply-text';
 import type { MarkRequest } from '../../core/model/protocol/requests';
-import type { GuideMarkReport, MarkReport } from '../../core/model/protocol/responses';
+import type { GuideMarkReport, MarkReport, NoteState } from '../../core/model/protocol/responses';
 import { checkReason } from '../../core/model/protocol/secret-scanner';
 import { findGuideMark, parseGuideMark } from '../engine/guide-selection';
 import { retractAgain } from '../engine/lost-entries';
-import { isClientOf, markEntries, type MarkAuthor, OPERATOR } from '../engine/mark-entries';
+import { isClientOf, listUnhideNotes, markEntries, type MarkAuthor, OPERATOR } from '../engine/mark-entries';
 import { describePostedTitles } from '../engine/posted-titles';
-import { eraseOwnNote, type NoteContext, storeReply } from '../engine/write-notes';
+import { checkNotes, resendNote } from '../engine/returning-notes';
+import { eraseOwnNote, type NewReply, type NoteContext, storeReply } from '../engine/write-notes';
 import { ALL_GUIDES, type GuideMark } from '../state/guide-holds';
 import { listErasedLines } from '../withholding/comparable-lines';
 import { type Identity, getAuditName } from './authenticator';
@@ -111,23 +111,40 @@ export class EntryMarker {
   }
 
   /** @throws HubError see {@link storeReply} */
-  async reply(version: EntryName, input: ReplyText, identity: Identity): ReturnType<typeof storeReply> {
-    const { hiddenEntries, audit } = this.context;
+  async reply(version: EntryName, input: NewReply, identity: Identity): ReturnType<typeof storeReply> {
+    const { audit } = this.context;
     const reply = { ...input, text: parseReplyText(input.text) };
     const actor = getAuditName(identity);
-    const store = () => storeReply(this.toNoteContext(identity), hiddenEntries.sequences, version, reply);
+    const store = () => storeReply(this.toNoteContext(identity), version, reply);
     const result = await this.userQueue.run(actor, store);
     audit.note('mark', { by: actor, mark: 'reply', count: 1, origin: version.origin, entry_id: version.id });
     return result;
+  }
+
+  listUnhideNotes(selection: MarkRequest['of'], identity: Identity): ReturnType<typeof listUnhideNotes> {
+    const list = () => listUnhideNotes(this.context, selection, this.toMarkAuthor(identity));
+    return this.userQueue.run(getAuditName(identity), list);
+  }
+
+  checkNotes(ids: readonly string[], identity: Identity): Promise<NoteState[]> {
+    return checkNotes(this.context, ids, this.toMarkAuthor(identity).client);
+  }
+
+  /** @throws HubError see {@link resendNote} */
+  async resendNote(id: string, text: string, identity: Identity): Promise<NoteState[]> {
+    const { client } = this.toMarkAuthor(identity);
+    // Whether a flag is overtaken depends on the other users' notes, so all resends share one queue.
+    await this.userQueue.run('', () => resendNote(this.context, id, text, client));
+    return this.checkNotes([id], identity);
   }
 
   /** @throws HubError see {@link eraseOwnNote} */
   async eraseOwnNote(sequence: number, identity: Identity): Promise<MarkReport> {
     const actor = getAuditName(identity);
     const erase = () => eraseOwnNote(this.toNoteContext(identity), sequence, (client) => isOwnClient(identity, client));
-    await this.userQueue.run(actor, erase);
+    const note_id = await this.userQueue.run(actor, erase);
     this.context.audit.note('mark', { by: actor, mark: 'redacted', count: 0, entry_id: `#${sequence}` });
-    return { ...NO_ENTRIES, notes: 1 };
+    return { ...NO_ENTRIES, notes: 1, note_id };
   }
 
   /** @throws HubError see {@link retractAgain} */
@@ -145,8 +162,8 @@ export class EntryMarker {
   }
 
   private toNoteContext(identity: Identity): NoteContext {
-    const { engine, summary } = this.context;
-    return { engine, summary, author: this.toMarkAuthor(identity) };
+    const { engine, summary, hiddenEntries } = this.context;
+    return { engine, summary, hiddenEntries, author: this.toMarkAuthor(identity) };
   }
 
   /** Marks a single guide, or a whole project's guides and entries. Any other request only concerns entries. */

@@ -53,7 +53,7 @@ export class Feed {
   private pendingLines: LogLine[] = [];
   private frameCount = 0;
 
-  constructor(log: LogReader, hiddenEntries: Pick<HiddenEntries, 'sequences' | 'keys' | 'publicMarks'>) {
+  constructor(log: LogReader, hiddenEntries: Pick<HiddenEntries, 'sequences' | 'keys' | 'toPublicLines'>) {
     this.lineReader = new LineReader(log, hiddenEntries);
     this.flushedCursor = log.head();
     this.close = log.onCommit((lines) => this.queueLines(lines));

@@ -1,16 +1,13 @@
 /** Serves a user's "For you": the names that mention them, what they are done with, and what a project doesn't get. */
 
-import { HubError } from '../../core/base/errors';
 import { MAX_FRAME_BYTES } from '../../core/base/limits';
-import { DAY_MS } from '../../core/base/units';
-import { assertDone, type DoneMentions, NOTHING_DONE } from '../../core/model/entry/done-mentions';
+import { NOTHING_DONE } from '../../core/model/entry/done-mentions';
 import { listNamesOf } from '../../core/model/entry/mentions';
 import type { Recipient } from '../../core/model/lifecycle/audience';
 import type { Request } from '../../core/model/protocol/requests';
 import type { MentionState } from '../../core/model/protocol/responses';
 import { getPersonName, RESERVED_NAMES } from '../../core/model/protocol/roles';
-import { executeCommand } from '../engine/log-engine';
-import { findDoneMentions, indexUsers } from '../state/user-rows';
+import { indexUsers } from '../state/user-rows';
 import { type LogLine, parseStoredEntry, streamLines } from '../store/log-reader';
 import type { IndexService } from '../web-data/index-service';
 import type { Identity } from './authenticator';
@@ -20,7 +17,7 @@ import { createLineFilter } from './line-filter';
 import { canBeMentioned } from './mention-names';
 import type { AdminResponse } from './people-admin';
 
-type UserContext = Pick<HubContext, 'auth' | 'engine'>;
+export type UserContext = Pick<HubContext, 'auth' | 'engine'>;
 
 export interface ForYouContext extends HubContext {
   readonly feed: Feed;
@@ -29,9 +26,6 @@ export interface ForYouContext extends HubContext {
 
 /** Leaves room in the frame for the rest of the response. */
 const MAX_RESPONSE_BYTES = MAX_FRAME_BYTES / 2;
-
-/** How far the clock of the node that received a mention may be ahead of this one's. */
-const MAX_CLOCK_DIFFERENCE_MS = DAY_MS;
 
 /** @returns undefined for a token that isn't a user's, such as an agent's or a repository's */
 export function getUserName(caller: Identity): string | undefined {
@@ -43,7 +37,7 @@ export function getUserName(caller: Identity): string | undefined {
 }
 
 /** Like {@link getUserName}, but undefined for a client whose name no operator has approved. */
-function findUserName({ auth }: UserContext, caller: Identity): string | undefined {
+export function findUserName({ auth }: UserContext, caller: Identity): string | undefined {
   return caller.kind === 'control' || auth.access(caller)?.pending === true ? undefined : getUserName(caller);
 }
 
@@ -56,7 +50,8 @@ export function findMentionState(context: UserContext, caller: Identity): Mentio
     const user = indexUsers(table).get(otherName);
     return user !== undefined && canBeMentioned(user);
   };
-  return { names: listNamesOf(name, isUser), done: findDoneMentions(table, name, Date.now()) };
+  const positions_digest = context.engine.positions.of(name).digest;
+  return { names: listNamesOf(name, isUser), done: NOTHING_DONE, positions_digest };
 }
 
 /** A user's projects are those that their machines have connected. */
@@ -65,21 +60,8 @@ export function findRecipient(context: UserContext, caller: Identity): Recipient
   const state = findMentionState(context, caller);
   if (name === undefined || state === undefined) return undefined;
   const { clients = [] } = indexUsers(context.engine.clients.table).get(name) ?? {};
-  return { ...state, client: name, projects: clients.map(({ project }) => project) };
-}
-
-/**
- * @throws HubError `invalid` for a time that no mention can have yet, because it would never expire, or `too_large` if
- * the user's list had no room for all of them
- */
-export async function storeDoneMentions(context: UserContext, done: DoneMentions, caller: Identity): Promise<void> {
-  const name = findUserName(context, caller);
-  if (name === undefined) throw new HubError('forbidden', 'Only an approved user has mentions.');
-  const latestTime = new Date(Date.now() + MAX_CLOCK_DIFFERENCE_MS).toISOString();
-  if (done.mentions.some(({ at }) => at > latestTime))
-    throw new HubError('invalid', "A mention's time is in the future.");
-  await executeCommand(context.engine, { kind: 'mentions_done', name, done, at: new Date().toISOString() }, 'applied');
-  assertDone(done.mentions, findDoneMentions(context.engine.clients.table, name, Date.now()));
+  const positions = context.engine.positions.of(name).list();
+  return { client: name, names: state.names, positions, projects: clients.map(({ project }) => project) };
 }
 
 /**
@@ -128,7 +110,7 @@ export async function listUnsubscribed(
     names: [],
     projects: [],
     ...findRecipient(context, caller),
-    done: NOTHING_DONE,
+    positions: [],
   };
   const subscription = { types, origins, since, project };
   const found = await context.getSearchIndex().listUnsubscribed(recipient, subscription, auth.getReadFilter(caller));

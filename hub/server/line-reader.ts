@@ -37,13 +37,11 @@ export class LineReader {
 
   constructor(
     private readonly log: LogReader,
-    private readonly hiddenEntries: Pick<HiddenEntries, 'sequences' | 'keys' | 'publicMarks'>,
+    private readonly hiddenEntries: Pick<HiddenEntries, 'sequences' | 'keys' | 'toPublicLines'>,
   ) {}
 
   filterVisible(filter: LineFilter, lines: readonly LogLine[]): readonly LogLine[] {
-    const { sequences, publicMarks } = this.hiddenEntries;
-    const visibleLines = filterLines(filter, lines, sequences);
-    return publicMarks.size === 0 ? visibleLines : visibleLines.map((line) => publicMarks.get(line.sequence) ?? line);
+    return this.hiddenEntries.toPublicLines(filterLines(filter, lines, this.hiddenEntries.sequences));
   }
 
   findWithheldParents(filter: LineFilter, lines: readonly LogLine[]): Promise<readonly WithheldVersion[]> {

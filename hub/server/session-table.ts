@@ -4,6 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import { HEARTBEAT_INTERVAL_MS } from '../../core/base/limits';
 import { CLOSE_TIMEOUT_MS, SHUTDOWN_DRAIN_MS, MAX_SESSIONS_PER_PERSON } from '../config/limits';
+import type { UserPositions } from '../store/position-table';
 import type { SessionIdentity } from './authenticator';
 import type { Session } from './session';
 
@@ -83,8 +84,8 @@ export class SessionTable {
     for (const session of this.sessions) session.reportArchived();
   }
 
-  reportMentions(): void {
-    for (const session of this.sessions) session.reportMentions();
+  reportMentions(moved?: UserPositions): void {
+    for (const session of this.sessions) session.reportMentions(moved);
   }
 
   reportHeld(): void {

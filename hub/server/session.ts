@@ -15,11 +15,12 @@ import { parseStrictJson } from '../../core/model/protocol/strict-json';
 import { MAX_PENDING_REQUEST_BYTES, MAX_PENDING_REQUESTS, MAX_UNSENT_RESPONSE_BYTES } from '../config/limits';
 import type { Sender } from '../network/origin-guard';
 import type { ProjectNote } from '../state/client-directory';
+import type { UserPositions } from '../store/position-table';
 import { type AdminContext, handleAdminRequest, type HubAdminRequest, isAdminRequest } from './admin-requests';
 import { type ClientIdentity, findTrustError, getAuditName, hasExpired, type SessionIdentity } from './authenticator';
 import type { DailyQuota } from './daily-quota';
 import type { FeedListener } from './feed';
-import { findMentionState } from './for-you';
+import { findMentionState, getUserName } from './for-you';
 import type { LastSeen } from './last-seen';
 import { createLineFilter, findLastBefore, type LineFilter } from './line-filter';
 import { getRequestCost, requirePermission } from './permissions';
@@ -99,6 +100,7 @@ export class Session {
   private watchesHeld = false;
   private watchesGuides = false;
   private knowsOfGuides = false;
+  private userName: string | undefined;
   private watchesMentions = false;
   /** The `mention_state` that the client was last told, as JSON. */
   private reportedMentions: string | undefined;
@@ -200,13 +202,15 @@ export class Session {
     this.socket.send(encodeTextFrame(JSON.stringify({ kind: 'held', held })));
   }
 
-  /** Tells a listener that its user is done with a mention, perhaps on another machine. No line in the log says so. */
-  reportMentions(): void {
+  /** Tells a listener what its user has read or is done with, perhaps on another machine. No line in the log says so. */
+  reportMentions(moved?: UserPositions): void {
     if (!this.watchesMentions || !this.socket.isOpen()) return;
+    if (moved !== undefined && moved.name !== this.userName) return;
     const state = findMentionState(this.context, this.identity);
     if (JSON.stringify(state) === this.reportedMentions) return;
     this.reportedMentions = JSON.stringify(state);
-    this.socket.send(encodeTextFrame(JSON.stringify({ kind: 'mention_state', ...state })));
+    const positions = state && moved?.positions;
+    this.socket.send(encodeTextFrame(JSON.stringify({ kind: 'mention_state', ...state, positions })));
   }
 
   /** Ends the session if its token has expired, was revoked or can't be trusted. Returns whether it did. */
@@ -413,6 +417,7 @@ export class Session {
     this.watchesHeld = request.watch_held === true;
     this.watchesGuides = request.watch_guides === true;
     this.watchesMentions = request.watch_mentions === true;
+    this.userName = getUserName(this.identity);
 
     // These may have changed since the `hello`.
     this.reportArchived();

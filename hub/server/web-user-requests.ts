@@ -12,6 +12,7 @@ const WEB_USER_REQUESTS: Partial<Record<RequestKind, 'page_reply' | 'page_done'>
   note_erase: 'page_reply',
   user_names: 'page_reply',
   mentions_done: 'page_done',
+  positions_add: 'page_done',
 };
 
 export function findReplyAccess(identity: SessionIdentity): ReplyAccess {

@@ -8,7 +8,13 @@ import { linkSchema } from '../../core/model/protocol/repository-link';
 import { stampedMarkSchema, stampedFields } from '../../core/model/protocol/requests';
 import { fromWireError, type DeepReadonly, wireErrorSchema } from '../../core/model/protocol/responses';
 import { ROLES } from '../../core/model/protocol/roles';
-import { accessSchema, doneMentionsSchema, limitsSchema, projectSchema } from '../../core/model/protocol/schemas';
+import {
+  accessSchema,
+  doneMentionsSchema,
+  limitsSchema,
+  positionsSchema,
+  projectSchema,
+} from '../../core/model/protocol/schemas';
 import { endedSessionSchema } from './ended-sessions';
 import { hashGroupSchema } from './erased-lines';
 import {
@@ -86,7 +92,12 @@ export const commandSchema = z.discriminatedUnion('kind', [
   /** Removes a user, or one of their machines. */
   z.object({ kind: z.literal('remove'), name: z.string(), machine: z.string().optional(), at: timestampSchema }),
   z.object({ kind: z.literal('seen'), ids: z.array(z.string()), day: z.string() }),
+  /** Only a stored Raft log has this. See `done-lists.ts`. */
   z.object({ kind: z.literal('mentions_done'), name: z.string(), done: doneMentionsSchema(), at: timestampSchema }),
+  /** Drops those lists, once they have become positions. */
+  z.object({ kind: z.literal('mentions_moved') }),
+  /** Only a cluster needs a command for this. See `LogEngine.addPositions`. */
+  z.object({ kind: z.literal('positions'), name: z.string(), positions: positionsSchema() }),
   // The node that proposes the following commands has already verified the ID token, so that replicas don't need to.
   z.object({
     kind: z.literal('link'),
@@ -185,7 +196,7 @@ export type CommandFields<Kind extends Command['kind']> = Omit<Extract<Command, 
  * The version of the commands and of their effect. Nodes work together only if theirs are equal. Raise it with any change
  * that would make two builds apply a command differently, or store shared state differently.
  */
-export const COMMAND_VERSION = 13;
+export const COMMAND_VERSION = 14;
 
 /**
  * Returns the keys of the entries that the commands refer to. These keys must be looked up in the log before planning.

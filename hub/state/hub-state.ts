@@ -37,6 +37,7 @@ import {
   type ClientTable,
 } from './client-table';
 import type { AcceptedEntry, Command, CommandFields, CommandResult, EntryResult, StampedMark } from './commands';
+import { withDoneMentions, withoutDoneMentions } from './done-lists';
 import { createEarlyEditError, type Erasure, type Erasures, findOvertakenEdits } from './erasures';
 import { withEnrolled, withIdentity, withRenewed } from './identities';
 import { validateNotLinked, withJob, withLinked } from './links';
@@ -52,7 +53,6 @@ import {
 } from './mirrors';
 import { validateRegistration, withInvited, withJoined, withoutPerson, withRole, withSeen } from './people';
 import { withSharedItem } from './shared-items';
-import { withDoneMentions } from './user-rows';
 
 /** The entry metadata needed for deduplication. */
 export interface IndexedEntry {
@@ -216,6 +216,10 @@ class BatchPlanner {
         return this.applyChange(withSeen(clients, command.ids, command.day), () => ({ kind: 'seen' }));
       case 'mentions_done':
         return this.applyChange(withDoneMentions(clients, command));
+      case 'mentions_moved':
+        return this.applyChange(withoutDoneMentions(clients));
+      case 'positions':
+        return { kind: 'applied' };
       case 'link': {
         const error = validateNotMirrored(clients, command.project);
         return this.applyChange(error ?? withLinked(clients, command));
@@ -297,9 +301,8 @@ class BatchPlanner {
       return { kind: 'marked', sequence: existingMark.sequence };
     }
 
-    const { kind, origin, type, ids, notes, restates, awaited, parents, note_ids, person, format } = decodeMark(
-      stampedMark.mark,
-    );
+    const { kind, origin, type, ids, notes, restates, awaited, parents, note_ids, person, format, resent, moved_to } =
+      decodeMark(stampedMark.mark);
     const conflict = takesIds === true ? this.addPlaceholders(stampedMark) : undefined;
     if (conflict !== undefined) return { kind: 'refused', error: conflict };
 
@@ -322,6 +325,8 @@ class BatchPlanner {
       ...(note_ids && { note_ids }),
       ...(person !== undefined && { person }),
       ...(format && { format }),
+      ...(resent && { resent }),
+      ...(moved_to !== undefined && { moved_to }),
     };
     const mark = encodeMark({ kind, origin, type, ids, sequences, ...details });
     const content = encodeJsonString(stampedMark.content);

@@ -21,12 +21,14 @@ import { examineLog } from './integrity/diagnose';
 import { emptyLogEnd, toWatermark } from './integrity/hash-chain';
 import { openRecoveredLog } from './integrity/interrupted-writes';
 import { concatLines, type LogLine, parseMark } from './log-reader';
+import { copyPositions, writePositions } from './position-file';
+import type { PositionTable } from './position-table';
 import { redactCopy, getRedactedSequences, readRedactedSequences } from './redaction';
 import { readSavedMirrors, writeSavedMirrors } from './saved-mirrors';
 
 const AUDIT_FILE_PATTERN = /^audit\.jsonl(\.\d)?$/;
 const BACKUP_FILE_PATTERN =
-  /^(hub\.(id|key)|(clients|meta|mirrors|organizations|guide-holds|protections)\.json|entries\.jsonl|audit\.jsonl(\.\d)?)$/;
+  /^(hub\.(id|key)|(clients|meta|mirrors|organizations|guide-holds|protections)\.json|(entries|positions)\.jsonl(\.new)?|audit\.jsonl(\.\d)?)$/;
 
 interface BackupTarget {
   readonly disk: Disk;
@@ -145,6 +147,7 @@ export async function backUpData(
     // Copy the audit log first, because a restore assumes that the client table reflects every change in the audit log.
     await copyAudit(disk, folder, targetFiles.folder);
     await copyProtections(disk, folder, targetFiles.folder);
+    await copyPositions(disk, sourceFiles, targetFiles);
     await checkClients(disk, sourceFiles);
     const clients = await readWholeFile(disk, sourceFiles.clients);
     const clientsBytes =
@@ -172,13 +175,14 @@ interface LinesBackup extends BackupTarget {
   /** The data directory to copy the audit log from. The directory must belong to a hub that uses the database. */
   readonly folder?: string;
   readonly clients: ClientTable;
+  readonly positions?: PositionTable;
   readonly lines: AsyncIterable<readonly LogLine[]>;
   readonly marks: () => Promise<readonly LogLine[]>;
   readonly now: Date;
 }
 
 export function backUpLines(options: LinesBackup): Promise<BackupReport> {
-  const { disk, format, hubId, key, folder, clients, lines, now } = options;
+  const { disk, format, hubId, key, folder, clients, positions, lines, now } = options;
   const created_at = now.toISOString();
   const gaps: Gap[] = [];
   let end = toWatermark(emptyLogEnd(hubId));
@@ -206,6 +210,8 @@ export function backUpLines(options: LinesBackup): Promise<BackupReport> {
       targetFiles.clients,
       encodeClients({ ...clients, sharedItems: listSavedChatItems(clients) }),
     );
+    if (positions !== undefined && positions.names.length > 0)
+      await writePositions(disk, targetFiles.positions, positions);
     if (folder !== undefined) {
       await copyAudit(disk, folder, targetFiles.folder);
       await copyProtections(disk, folder, targetFiles.folder);

@@ -30,6 +30,14 @@ export function readHideDetails({ person }: Mark, content: string): HideDetails 
   return { ...(!STANDARD_CONTENTS.has(content) && { reason: content }), ...(person !== undefined && { person }) };
 }
 
+/** Returns a note as if it were on another version of its entry. */
+export function toMovedNote(line: LogLine, versionId: string): LogLine {
+  const stored = parseStoredEntry(line);
+  const { reply } = stored.mark ?? {};
+  const target = reply === undefined ? { ids: [versionId], sequences: [] } : { reply: { ...reply, to: versionId } };
+  return new StoredLine(Buffer.from(JSON.stringify({ ...stored, mark: { ...stored.mark, ...target } })));
+}
+
 /**
  * Returns a mark as readers get it. It also lacks the line's nonce, or they could test guesses against its digest.
  * @returns undefined if they can get it as it is

@@ -10,34 +10,56 @@ import {
   entryKey,
   type EntryMeta,
   isEntryId,
+  isNoteKind,
   normalizeContent,
   toProjectName,
   type StampedEntry,
 } from '../../core/model/entry/entry';
+import { decodeMark } from '../../core/model/entry/mark-form';
 import { LF } from '../../core/model/protocol/log-line';
-import { metaSchema, stampedFields } from '../../core/model/protocol/requests';
+import { metaSchema, stampedFields, stampedMarkSchema } from '../../core/model/protocol/requests';
 import { describeSchemaError } from '../../core/model/protocol/schemas';
 import { nodeDisk } from '../data-dir/disk';
+import type { StampedMark } from '../state/commands';
 import { MAX_LINE_BYTES, readFileChunks, describeOversizedLine } from './integrity/read-chunks';
 import { parseMarks } from './log-reader';
 
 const stampedSchema = z.object(stampedFields);
 
 const markLineSchema = z.looseObject({ type: z.literal('mark') });
+const noteLineSchema = stampedMarkSchema.extend({ received_at: z.string() });
 const erasedLineSchema = z.looseObject({ content: z.string().regex(/^ +$/) });
 
 export type ImportLine = { readonly lineNumber: number; readonly entry: StampedEntry };
 export type BadImportLine = { readonly lineNumber: number; readonly reason: string };
 
-/** Returns the entry, or the reason why it can't be imported. */
-function parseEntry(text: string, converter: LegacyEntryConverter): StampedEntry | string {
+export interface ImportedNote {
+  readonly note: StampedMark;
+  /** When a hub first received it. */
+  readonly at: string;
+}
+export type NoteImportLine = ImportedNote & { readonly lineNumber: number };
+
+/** The string says why a line can't be imported. A line that only erases or hides others has nothing to import. */
+type ParsedLine = StampedEntry | ImportedNote | string | undefined;
+
+function parseNote(value: unknown): ParsedLine {
+  const parseResult = noteLineSchema.safeParse(value);
+  if (!parseResult.success) return describeSchemaError(parseResult.error);
+  const { received_at, ...note } = parseResult.data;
+  if (!isNoteKind(decodeMark(note.mark).kind)) return undefined;
+  // A restatement stands for a flag or an answer whose text was erased.
+  return { note, at: (note.mark.restates ?? note.mark.resent)?.at ?? received_at };
+}
+
+function parseEntry(text: string, converter: LegacyEntryConverter): ParsedLine {
   let value: unknown;
   try {
     value = JSON.parse(text);
   } catch (error) {
     return getErrorMessage(error);
   }
-  if (markLineSchema.safeParse(value).success) return 'it is a reply, a flag or another mark, and not an entry';
+  if (markLineSchema.safeParse(value).success) return parseNote(value);
   if (erasedLineSchema.safeParse(value).success) return 'its text was erased';
   // Lines from the original hub have no `client` field.
   if (typeof value === 'object' && value !== null && !('client' in value)) {
@@ -51,7 +73,7 @@ function parseEntry(text: string, converter: LegacyEntryConverter): StampedEntry
 const decoder = new TextDecoder('utf-8', { fatal: true });
 
 /** Like {@link parseEntry}, but returns undefined for a blank line. */
-function parseLine(bytes: Uint8Array, converter: LegacyEntryConverter): StampedEntry | string | undefined {
+function parseLine(bytes: Uint8Array, converter: LegacyEntryConverter): ParsedLine {
   if (bytes.length > MAX_LINE_BYTES) return describeOversizedLine(bytes.length);
   let text: string;
   try {
@@ -70,7 +92,7 @@ export async function* readImport(
   file: string,
   converter: LegacyEntryConverter,
   onRead: (bytes: number) => void,
-): AsyncGenerator<ImportLine | BadImportLine> {
+): AsyncGenerator<ImportLine | NoteImportLine | BadImportLine> {
   let lineNumber = 0;
   for await (const { bytes, offset, problem } of readFileChunks(nodeDisk, await fs.realpath(file))) {
     onRead(offset + bytes.length);
@@ -81,7 +103,7 @@ export async function* readImport(
       const entry = parseLine(bytes.subarray(start, end), converter);
       lineNumber++;
       if (typeof entry === 'string') yield { lineNumber, reason: entry };
-      else if (entry !== undefined) yield { lineNumber, entry };
+      else if (entry !== undefined) yield 'note' in entry ? { lineNumber, ...entry } : { lineNumber, entry };
       start = end + 1;
     }
   }
@@ -110,6 +132,30 @@ export async function readWithheldEntries(
     }
   }
   return withheld;
+}
+
+/** What a log's marks say about its notes, by the IDs of their lines. */
+export interface NoteMarks {
+  readonly hiddenIds: ReadonlySet<string>;
+  /** The version to which an unhide has moved each note. */
+  readonly targets: ReadonlyMap<string, string>;
+}
+
+export async function readNoteMarks(file: string): Promise<NoteMarks> {
+  const hiddenIds = new Set<string>();
+  const targets = new Map<string, string>();
+  for await (const { bytes } of readFileChunks(nodeDisk, await fs.realpath(file))) {
+    for (const { kind, ids, note_ids = [], moved_to } of parseMarks(bytes)) {
+      // The next unhide decides anew which notes come with the entry.
+      if (kind === 'hidden') for (const [id, target] of targets) if (ids.includes(target)) targets.delete(id);
+      for (const id of note_ids) {
+        if (moved_to !== undefined) targets.set(id, moved_to);
+        else if (kind === 'hidden') hiddenIds.add(id);
+        else hiddenIds.delete(id);
+      }
+    }
+  }
+  return { hiddenIds, targets };
 }
 
 /** The client name used for entries from the original hub, which didn't record client names. */

@@ -31,6 +31,8 @@ export function summarizeMark(
 ): MarkRecord | undefined {
   const { kind, origin, type, ids, notes, parents, note_ids, awaited = [] } = mark;
   if (kind !== 'redacted' && kind !== 'hidden' && kind !== 'shown') return undefined;
+  // A recovery never unhides, and moving notes doesn't end a hide of the notes themselves.
+  if (mark.moved_to !== undefined) return undefined;
   const stamp = { id: line.id, sequence: line.sequence, received_at: line.received_at };
   if (notes !== undefined) return { ...stamp, kind: 'erased_note', origin, ids: notes.map(entryKey) };
   const details = kind === 'redacted' ? {} : readHideDetails(mark, line.content);

@@ -16,6 +16,7 @@ import type { Disk } from '../data-dir/disk';
 import type { DiskReserve } from '../data-dir/disk-reserve';
 import { closeAfter, readFully, writeNewFile } from '../data-dir/durable-file';
 import {
+  CONSENTS_DATA_FORMAT,
   DATA_FORMAT,
   findIdentityMismatch,
   type Meta,
@@ -30,6 +31,7 @@ import type { ScanOptions } from './integrity/find-corruption';
 import { readDigest, emptyLogEnd, readLineType, toWatermark } from './integrity/hash-chain';
 import { recoverLog } from './integrity/startup-recovery';
 import { LogFile } from './log-file';
+import { openPositionFile } from './position-file';
 import { resumeRedaction } from './redaction';
 import { Store } from './store';
 
@@ -171,10 +173,24 @@ export async function openStore(options: StoreOptions): Promise<Store> {
 
     const log = new LogFile(file, files.entries, end.length);
     const tables = { lines, ids, marks };
-    const store = new Store({ disk, files, meta, logInode, log, tables, end, clients, warn, checkpoint, reserve });
+    const positions = await openPositionFile(disk, files, warn);
+    const store = new Store({
+      disk,
+      files,
+      meta,
+      logInode,
+      log,
+      tables,
+      end,
+      clients,
+      positions,
+      warn,
+      checkpoint,
+      reserve,
+    });
     if (meta.format < DATA_FORMAT && options.keepsFormat !== true) {
       // A node's lists are migrated when it shares them.
-      if (!rejectClientEdits) await dropLostConsents(disk, files.folder, clients);
+      if (!rejectClientEdits && meta.format < CONSENTS_DATA_FORMAT) await dropLostConsents(disk, files.folder, clients);
       await store.raiseFormat();
     }
     return store;

@@ -15,7 +15,7 @@ import {
   removeIfExists,
   replaceWholeFile,
 } from '../data-dir/durable-file';
-import { DATA_FORMAT, type Meta, readMeta, writeMeta } from '../data-dir/meta-file';
+import { CONSENTS_DATA_FORMAT, DATA_FORMAT, type Meta, readMeta, writeMeta } from '../data-dir/meta-file';
 import { MIRROR_LIST, type StoredMirror } from '../data-dir/mirror-list';
 import { ORGANIZATION_LIST } from '../data-dir/organization-list';
 import { writeProtectionsFile } from '../data-dir/protections-file';
@@ -32,6 +32,7 @@ import { intersectKeptLines } from '../withholding/kept-lines';
 import { mergeWithheld } from '../withholding/merge-withheld';
 import { requireIntact } from './integrity/diagnose';
 import { REPLACED_FOLDER_PREFIX } from './log-copies';
+import { copyPositions } from './position-file';
 import { restoreAccess } from './replay/access';
 import { type AuditHistory, readAuditHistory } from './replay/audit-history';
 import { replayGuideMarks } from './replay/guide-marks';
@@ -259,7 +260,8 @@ export async function applyRestore(disk: Disk, plan: RestorePlan, now: Date): Pr
   if (key !== undefined) await replaceWholeFile(disk, targetFiles.hubKey, key);
   await writeClients(disk, targetFiles, clients);
   await writeSavedMirrors(disk, targetFiles.folder, plan);
-  if (meta.format < DATA_FORMAT) await dropLostConsents(disk, targetFiles.folder, clients);
+  await copyPositions(disk, backupFiles, targetFiles);
+  if (meta.format < CONSENTS_DATA_FORMAT) await dropLostConsents(disk, targetFiles.folder, clients);
   if (plan.protections !== undefined) await writeProtectionsFile(disk, targetFiles.folder, plan.protections);
   await SHARED_ITEMS.remove(disk, targetFiles.folder);
   const log_inode = (await disk.stat(targetFiles.entries))?.inode;

@@ -18,6 +18,7 @@ import { type ErasedLine, eraseInOldLogs, listErasedNames } from './log-copies';
 import type { LogFile } from './log-file';
 import { LogRanges } from './log-ranges';
 import { concatLines, type LogLine, parseMark } from './log-reader';
+import type { PositionTable } from './position-table';
 import { listQuarantinedVersions, type VersionsByKey } from './quarantined-versions';
 import { beginRedaction, blankCopies, endRedaction, getRedactedSequences } from './redaction';
 
@@ -31,6 +32,7 @@ interface StoreDeps {
   readonly tables: IndexTables;
   readonly end: LogEnd;
   readonly clients: ClientTable;
+  readonly positions: PositionTable;
   readonly warn: (message: string) => void;
   /** The checkpoint that was loaded on startup. The lines that the checkpoint covers haven't been verified yet. */
   readonly checkpoint: Checkpoint | undefined;
@@ -60,6 +62,10 @@ export class Store extends LogRanges {
     this.checkpointLength = checkpoint?.end.length ?? 0;
     this.initialClients = clients;
     this.verification = checkpoint && this.verifyAll();
+  }
+
+  get positions(): PositionTable {
+    return this.deps.positions;
   }
 
   get gaps(): readonly Gap[] {
@@ -173,6 +179,9 @@ export class Store extends LogRanges {
     if (this.log.failure !== undefined) return;
     await this.log.checkPath();
     await this.log.flush();
+    // The Raft log before the watermark isn't replayed. Users' machines have copies, so a failure needn't stop the log.
+    if (raftWatermark !== undefined || isClosed)
+      await this.positions.flush().catch(onHubError(({ message }) => this.warn(message)));
     const { meta, durableEnd: watermark } = this;
     const log_inode = this.deps.logInode;
 

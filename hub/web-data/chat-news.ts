@@ -7,14 +7,16 @@ import { scanArrivals, scanMentioningImports } from '../../core/machine/cache-db
 import { IN_LIST } from '../../core/machine/cache-db/reply-table';
 import { CachedVersions } from '../../core/machine/cache-db/version-source';
 import type { Sqlite } from '../../core/machine/database/sqlite';
-import { asksMentionedUsers, isBacklog, isResent } from '../../core/model/entry/backlog';
+import { isBacklog, isResent } from '../../core/model/entry/backlog';
 import { ENTRY_TYPES, type EntryName, getPersonName, getTitle } from '../../core/model/entry/entry';
 import { getEntryKind } from '../../core/model/entry/entry-kind';
 import { formatEntryName, formatKindAndName } from '../../core/model/entry/entry-name';
-import { isRepositoryClient, toPlainTitle } from '../../core/model/entry/untrusted-text';
+import { sortNotes } from '../../core/model/entry/notes';
+import { toPlainTitle } from '../../core/model/entry/untrusted-text';
 import { parseRecordContent } from '../../core/model/fields/record-content';
 import { findRejection } from '../../core/model/fields/status-doubt';
-import { isDraft, type Lifecycle, type Version, type VersionName } from '../../core/model/lifecycle/lifecycle';
+import { findTextMention, listInvolvedUsers, type WrittenNote } from '../../core/model/lifecycle/audience';
+import { type Lifecycle, type Version, type VersionName } from '../../core/model/lifecycle/lifecycle';
 import { canRead, type ReadFilter } from '../../core/model/protocol/read-access';
 
 type StageChange = 'shared' | 'drafted' | 'proposed' | 'accepted' | 'merged' | 'restored' | EndChange;
@@ -51,11 +53,8 @@ export interface LogRange {
   readonly upToSequence: number;
 }
 
-interface NoteRow extends VersionName {
-  readonly sequence: number;
+interface NoteRow extends VersionName, WrittenNote {
   readonly type: string;
-  readonly client: string;
-  readonly isReply: boolean;
 }
 
 function toPostedEntry({ shown, versions, fields }: Lifecycle): PostedEntry {
@@ -124,24 +123,22 @@ class ChatNewsScan {
   /** Lists the mentions that reach their users although their entries aren't news. */
   listImportedMentions(): ChatNews[] {
     const { lifecycles } = this.getSource(this.range.upToSequence);
-    const news: ChatNews[] = [];
-    for (const version of scanMentioningImports(this.sql, this.range)) {
-      if (!canRead(this.reader, version) || isResent(version)) continue;
-      if (!asksMentionedUsers(version, Date.parse(version.received_at))) continue;
-      const entry = lifecycles.find(version);
-      if (entry === undefined || this.isWithdrawn(entry)) continue;
-      const { sequence, client } = version;
-      const mentions = this.selectMentions(sequence);
-      news.push({ action: 'mention', sequence, client, entry: toPostedEntry(entry), mentions, involved: [] });
-    }
-    return news;
+    const imports = [...scanMentioningImports(this.sql, this.range)];
+    const sequences = new Set(imports.map(({ sequence }) => sequence));
+    const entries = new Set(imports.map((version) => lifecycles.find(version)));
+    return [...entries].flatMap((entry) =>
+      entry === undefined || this.isWithdrawn(entry)
+        ? []
+        : this.listNewMentions(entry, (sequence) => sequences.has(sequence)),
+    );
   }
 
   listNoteNews(): ChatNews[] {
     const { lifecycles } = this.getSource(this.range.upToSequence);
     const notes = this.selectNotes('sequence > ? and sequence <= ?', this.range.afterSequence, this.range.upToSequence);
     const news: ChatNews[] = [];
-    for (const [entry, entryNotes] of Map.groupBy(notes, (note) => lifecycles.find(note))) {
+    const freshNotes = notes.filter((note) => note.isResent !== true);
+    for (const [entry, entryNotes] of Map.groupBy(freshNotes, (note) => lifecycles.find(note))) {
       if (entry !== undefined) news.push(...this.describeNotes(entry, entryNotes));
     }
     return news;
@@ -187,7 +184,10 @@ class ChatNewsScan {
     const before = this.findBefore(after);
     const entry = toPostedEntry(after);
     const missingId = before === undefined ? after.versions[0].supersedes : undefined;
-    const mentionNews = this.listNewMentions(before, after, entry).map((item) => ({ ...item, missingId }));
+    const mentionNews = this.listNewMentions(after, (sequence) => this.freshSequences.has(sequence)).map((item) => ({
+      ...item,
+      missingId,
+    }));
     if (before?.fields.stage === after.fields.stage) return mentionNews;
 
     const changed = this.findAtStageChange(after);
@@ -201,64 +201,67 @@ class ChatNewsScan {
     return [{ action, sequence, client, entry, mentions, involved: [], missingId }, ...otherMentions];
   }
 
-  /** A mention is new if the entry's earlier text and drafts lack it. One that an edit has removed again is dropped. */
-  private listNewMentions(before: Lifecycle | undefined, after: Lifecycle, entry: PostedEntry): ChatNews[] {
-    const listNames = (versions: readonly Version[]): Set<string> =>
-      new Set(versions.flatMap(({ sequence }) => this.selectMentions(sequence)));
-    const oldNames = listNames(before === undefined ? [] : [before.shown, ...before.versions.filter(isDraft)]);
-    const presentNames = listNames([after.shown, ...after.versions.slice(-1)]);
+  /** Lists the mentions in an entry's text that one of the selected versions has brought. */
+  private listNewMentions(lifecycle: Lifecycle, isSelected: (sequence: number) => boolean): ChatNews[] {
+    const places = lifecycle.versions.flatMap(({ sequence }) =>
+      this.selectMentions(sequence).map((name) => ({ name, sequence })),
+    );
+    const mentions = [...Map.groupBy(places, ({ name }) => name)]
+      .flatMap(
+        ([name, ownPlaces]) =>
+          findTextMention(lifecycle, new Map(ownPlaces.map(({ sequence }) => [sequence, name])), [name]) ?? [],
+      )
+      .filter(({ sequence, isInResentText }) => isSelected(sequence) && isInResentText !== true);
 
-    const news: ChatNews[] = [];
-    for (const { sequence, client = '' } of after.versions) {
-      if (!this.freshSequences.has(sequence)) continue;
-      const mentions = this.selectMentions(sequence).filter((name) => presentNames.has(name) && !oldNames.has(name));
-      for (const name of mentions) oldNames.add(name);
-      if (mentions.length > 0) news.push({ action: 'mention', sequence, client, entry, mentions, involved: [] });
-    }
-    return news;
+    const entry = toPostedEntry(lifecycle);
+    return [...Map.groupBy(mentions, ({ sequence }) => sequence)].map(([sequence, group]) => {
+      const names = group.map(({ name }) => name);
+      return { action: 'mention', sequence, client: group[0]?.client ?? '', entry, mentions: names, involved: [] };
+    });
   }
 
-  /**
-   * A reply is for the entry's author, and for the users who have replied or flagged before. Unlike under For you, a
-   * project's users don't stand in for its mirror, because a chat would ping them all.
-   */
+  /** Unlike under For you, a project's users don't stand in for its mirror, because a chat would ping them all. */
   private describeNotes(lifecycle: Lifecycle, newNotes: readonly NoteRow[]): ChatNews[] {
     const entry = toPostedEntry(lifecycle);
-    const { author = '' } = lifecycle.fields;
+    const { author } = lifecycle.fields;
     const ids = JSON.stringify(lifecycle.versions.map(({ id }) => id));
-    const newSequences = new Set(newNotes.map(({ sequence }) => sequence));
-    const involved = new Set(isRepositoryClient(author) ? [] : [getPersonName(author)]);
+    const notes = sortNotes(this.selectNotes(`origin = ? and version_id ${IN_LIST}`, entry.origin, ids));
+    // Only a user's first note matters, and a conversation may be long.
+    const notesByUser = Map.groupBy(
+      notes.filter(({ kind }) => kind !== 'unflagged'),
+      ({ client }) => getPersonName(client),
+    );
+    const involvement = {
+      origin: entry.origin,
+      author,
+      notes: [...notesByUser.values()].flatMap((own) => own.slice(0, 1)),
+    };
 
-    const news: ChatNews[] = [];
-    for (const { sequence, client, isReply } of this.selectNotes(
-      `origin = ? and version_id ${IN_LIST}`,
-      entry.origin,
-      ids,
-    )) {
-      if (newSequences.has(sequence)) {
-        const item = { sequence, client, entry, mentions: this.selectMentions(sequence) };
-        const isOwnEntry = getPersonName(client) === getPersonName(author);
-        const isNoteToSelf = isOwnEntry && involved.size === 1 && item.mentions.length === 0;
-        if (!isReply) news.push({ ...item, action: 'mention', involved: [] });
-        else if (!isNoteToSelf) news.push({ ...item, action: 'reply', involved: [...involved] });
-      }
-      involved.add(getPersonName(client));
-    }
-    return news;
+    return newNotes.flatMap((note): ChatNews[] => {
+      const { sequence, client } = note;
+      const item = { sequence, client, entry, mentions: this.selectMentions(sequence) };
+      if (note.kind !== 'reply') return [{ ...item, action: 'mention', involved: [] }];
+      const involved = [...listInvolvedUsers(note, involvement)];
+      const isOwnEntry = getPersonName(client) === getPersonName(author ?? '');
+      const isNoteToSelf = isOwnEntry && involved.length === 1 && item.mentions.length === 0;
+      return isNoteToSelf ? [] : [{ ...item, action: 'reply', involved }];
+    });
   }
 
   /** Selects the replies, flags and answers that the chat may read, oldest first. */
   private selectNotes(condition: string, first: number | string, second: number | string): NoteRow[] {
-    const columns = 'sequence, origin, version_id, type, client';
-    const query = `select ${columns}, 1 is_reply from replies where ${condition}
-      union all select ${columns}, 0 from notes where ${condition} order by sequence`;
+    const columns = 'sequence, origin, version_id, type, client, at, is_resent';
+    const query = `select ${columns}, 'reply' kind from replies where ${condition}
+      union all select ${columns}, kind from notes where ${condition} order by sequence`;
     const notes = this.sql.all(query, first, second, first, second).map((row): NoteRow => ({
       sequence: Number(row['sequence']),
       origin: String(row['origin']),
       id: String(row['version_id']),
       type: String(row['type']),
       client: String(row['client']),
-      isReply: row['is_reply'] === 1,
+      kind: row['kind'] as NoteRow['kind'],
+      at: String(row['at']),
+      isResent: row['is_resent'] === 1 || undefined,
     }));
     return notes.filter((note) => canRead(this.reader, note));
   }

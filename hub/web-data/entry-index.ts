@@ -37,6 +37,7 @@ import { getStage } from '../../core/model/entry/stage';
 import { toSingleLine, toTitleLine, escapeInvisible } from '../../core/model/entry/untrusted-text';
 import { skipWithheldVersions, type WithheldVersion } from '../../core/model/entry/version-chains';
 import type { Recipient } from '../../core/model/lifecycle/audience';
+import { listLinkIds } from '../../core/model/protocol/entry-link';
 import { describeUnsearched, type GuideCoverage, HELD_GUIDE_NOTICE } from '../../core/model/protocol/guide-search';
 import type { Cursor } from '../../core/model/protocol/log-line';
 import { canRead, type ReadFilter } from '../../core/model/protocol/read-access';
@@ -411,6 +412,16 @@ export class EntryIndex {
    */
   entry(entry: StoredEntry, isHidden: boolean, reader: IndexReader, noteLimit?: number): Promise<EntryDetail> {
     return this.read((sql) => this.buildEntryDetail(createReaderView(sql, reader), entry, isHidden, noteLimit));
+  }
+
+  /** Finds the newest version of the entry whose hidden first version has this number. */
+  findHeir(number: number, reader: IndexReader): Promise<{ sequence: number; linkIds: string[] } | undefined> {
+    return this.read((sql) => {
+      const [heir] = selectNamedVersions(sql, String(number), reader).filter(({ first }) => first?.sequence === number);
+      return (
+        heir && { sequence: (selectNewestVersion(sql, heir, reader) ?? heir).sequence, linkIds: listLinkIds(heir) }
+      );
+    });
   }
 
   /** Resolves an entry's links again, now that its project's guides are known. */

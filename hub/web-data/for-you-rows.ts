@@ -3,9 +3,10 @@
 import type { EntryReader } from '../../core/machine/cache-db/entry-reader';
 import { selectForYou } from '../../core/machine/cache-db/for-you';
 import type { Sqlite } from '../../core/machine/database/sqlite';
-import { getOldestMentionTime, isDone, type MentionId } from '../../core/model/entry/done-mentions';
+import { getOldestMentionTime, type MentionId } from '../../core/model/entry/done-mentions';
 import { entryKey, getPersonName } from '../../core/model/entry/entry';
-import { describeNote, isNoteBy } from '../../core/model/entry/notes';
+import { describeNote } from '../../core/model/entry/notes';
+import { advance } from '../../core/model/entry/positions';
 import { toSafeName } from '../../core/model/entry/untrusted-text';
 import type { Mention, Recipient } from '../../core/model/lifecycle/audience';
 import type { ForYouList, ForYouRow } from '../../core/model/protocol/web-api';
@@ -15,25 +16,25 @@ import { toEntryLink } from './index-queries';
 
 const MAX_ENTRIES = 50;
 const MAX_QUOTE_LENGTH = 300;
-/** How many of an entry's mentions and notes one Done covers. It must fit in a request. */
-const MAX_DONE_ITEMS = 100;
+const MAX_LISTED_ITEMS = 100;
 
 interface Item extends MentionId {
   readonly entry: ReceivedView;
   readonly isMention: boolean;
+  readonly isRead?: boolean | undefined;
   readonly summary: string;
   readonly getQuote: () => string;
 }
 
 function toMentionItem(entry: ReceivedView, mention: Mention): Item {
-  const { sequence, at, client } = mention;
+  const { sequence, at, client, isRead } = mention;
   const summary = `${toSafeName(getPersonName(client)) || 'Someone'} mentioned you`;
   const getQuote = (): string => previewMention(mention, entry, MAX_QUOTE_LENGTH) ?? '';
-  return { entry, sequence, at, isMention: true, summary, getQuote };
+  return { entry, sequence, at, isMention: true, isRead, summary, getQuote };
 }
 
 const toIds = (items: readonly Item[]): MentionId[] =>
-  items.slice(-MAX_DONE_ITEMS).map(({ sequence, at }) => ({ sequence, at }));
+  items.slice(-MAX_LISTED_ITEMS).map(({ sequence, at }) => ({ sequence, at }));
 
 /** @param items an entry's, oldest first. A question is quoted even if other replies have followed it. */
 function toRow(key: string, items: readonly Item[], newest: Item): ForYouRow {
@@ -44,10 +45,11 @@ function toRow(key: string, items: readonly Item[], newest: Item): ForYouRow {
     entry: toEntryLink(entry),
     origin: entry.origin,
     at: newest.at,
+    position: items.reduce(advance, newest),
+    unread: items.some(({ isRead }) => isRead !== true),
     summary,
     quote: getQuote(),
     mentions: toIds(mentions),
-    notes: toIds(items.filter(({ isMention }) => !isMention)),
   };
 }
 
@@ -57,19 +59,15 @@ export function listForYouRows(
   recipient: Recipient,
   nowMs: number,
 ): Omit<ForYouList, 'incomplete'> {
-  // The hub doesn't know what was read elsewhere, but a user has seen what came before their own last note.
-  const hasAnswered = (entry: ReceivedView, { sequence }: MentionId): boolean =>
-    entries.loadConversation(entry).notes.some((note) => note.sequence > sequence && isNoteBy(note, recipient.client));
   const { mentioned, replied, answers } = selectForYou(sql, entries, recipient, {
     nowMs,
-    replyRange: { afterSequence: 0, readSequences: [], since: getOldestMentionTime(nowMs) },
+    replyRange: { afterSequence: 0, since: getOldestMentionTime(nowMs) },
     isSelected: () => true,
-    isRead: (_entry, note) => isDone(note, recipient.done),
     limit: MAX_ENTRIES + 1,
   });
 
   const notes = [
-    ...replied.flatMap(({ entry, replies }) => replies.slice(-MAX_DONE_ITEMS).map((reply) => ({ ...reply, entry }))),
+    ...replied.flatMap(({ entry, replies }) => replies.slice(-MAX_LISTED_ITEMS).map((reply) => ({ ...reply, entry }))),
     ...answers.map((answer) => ({ ...answer, kind: 'unflagged' as const, text: answer.note })),
   ];
   const allItems: Item[] = [
@@ -87,8 +85,7 @@ export function listForYouRows(
     entryKey({ origin: entry.origin, id: entry.first_id }),
   )) {
     const newest = items.at(-1);
-    if (newest !== undefined && (newest.isMention || !hasAnswered(newest.entry, newest)))
-      rows.push(toRow(key, items, newest));
+    if (newest !== undefined) rows.push(toRow(key, items, newest));
   }
   rows.sort((a, b) => b.at.localeCompare(a.at));
   return { rows, more: mentioned.length > MAX_ENTRIES || replied.length > MAX_ENTRIES };

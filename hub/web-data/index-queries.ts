@@ -5,6 +5,7 @@
 import { DAY_MS } from '../../core/base/units';
 import type { EntryReader } from '../../core/machine/cache-db/entry-reader';
 import { BACKLOG_CONDITION, RECEIVED_TIME, REPEAT_CONDITION } from '../../core/machine/cache-db/feed-conditions';
+import { HEIRS_QUERY } from '../../core/machine/cache-db/partial-indexes';
 import { buildKindCondition, RULE_SEQUENCES } from '../../core/machine/cache-db/queries';
 import { parseStoredEntry } from '../../core/machine/cache-db/stored-line';
 import type { Sqlite, SqlValue } from '../../core/machine/database/sqlite';
@@ -263,9 +264,17 @@ export function selectNamedVersions(sql: Sqlite, id: string, reader: ReadFilter)
   const isRulePrefix = id.endsWith(':') && isRuleEntryId(id.slice(0, -1));
   // The query selects a range of IDs. `~` sorts after the rest of a rule version's ID.
   const lastId = isRulePrefix ? `${id}~` : id;
-  const sequences = 'select ? union select sequence from entries indexed by by_id where id between ? and ?';
+  const sequences = `select ? union ${HEIRS_QUERY} union select sequence from entries indexed by by_id where id between ? and ?`;
   const number = /^\d{1,15}$/.test(id) ? Number(id) : 0;
-  return selectEntriesWhere(sql, reader, `sequence in (${sequences}) and ${READABLE_CONDITION}`, number, id, lastId);
+  return selectEntriesWhere(
+    sql,
+    reader,
+    `sequence in (${sequences}) and ${READABLE_CONDITION}`,
+    number,
+    number,
+    id,
+    lastId,
+  );
 }
 
 /* Totals by project and by week. */

@@ -74,6 +74,7 @@ interface IndexServiceDeps {
   readonly log: LogReader;
   readonly hiddenSequences: ReadonlySet<number>;
   readonly hiddenKeys: ReadonlySet<string>;
+  readonly toPublicLines: (lines: readonly LogLine[]) => readonly LogLine[];
   readonly findHeldFiles: (reader: ReadFilter) => HeldFiles | undefined;
   readonly listArchivedProjects: () => readonly string[];
   /** Reports a non-fatal error that leaves the web UI's results incomplete. */
@@ -160,11 +161,15 @@ export class IndexService {
 
   /** Returns an entry's details, or `undefined` if it doesn't exist or the reader can't read it. */
   async entry(
-    sequence: number,
+    number: number,
     reader: WebReader,
     readable: ReadableGuides,
     noteLimit?: number,
   ): Promise<EntryDetail | undefined> {
+    // An entry keeps its number if its first version stays hidden.
+    const findHeir = () => this.worker.call('findHeir', number, this.toIndexReader(reader));
+    const heir = this.deps.hiddenSequences.has(number) ? await this.runQuery(findHeir) : undefined;
+    const sequence = heir?.sequence ?? number;
     const entry = await this.readEntry(sequence, reader);
     if (entry === undefined) return undefined;
     const isHidden = this.deps.hiddenSequences.has(sequence);
@@ -174,7 +179,8 @@ export class IndexService {
         reader,
         readable,
       );
-    return this.omitHiddenChain(await this.runQuery(findDetail));
+    const detail = await this.runQuery(findDetail);
+    return this.omitHiddenChain(heir === undefined ? detail : { ...detail, link_ids: heir.linkIds });
   }
 
   /** Resolves a guide's links. While the index is unusable, the guide is still shown, without its links to records. */
@@ -462,6 +468,7 @@ export class IndexService {
   }
 
   private concatVisibleLines(lines: readonly LogLine[]): Uint8Array {
-    return concatLines(lines.filter(({ sequence }) => !this.deps.hiddenSequences.has(sequence)));
+    const { hiddenSequences, toPublicLines } = this.deps;
+    return concatLines(toPublicLines(lines.filter(({ sequence }) => !hiddenSequences.has(sequence))));
   }
 }

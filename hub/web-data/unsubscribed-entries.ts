@@ -41,10 +41,11 @@ export function selectUnsubscribed(
   // Only the client knows what was read. It also keeps an entry whose mention was just answered, whose page is open.
   const { mentioned, replied, answers, flags, proposals } = selectForYou(sql, entries, recipient, {
     nowMs,
-    replyRange: { afterSequence: 0, readSequences: [], since: getOldestMentionTime(nowMs) },
+    replyRange: { afterSequence: 0, since: getOldestMentionTime(nowMs) },
     project,
     listsProposals: true,
     isSelected: isUnsubscribed,
+    listsRead: true,
     listsClosed: true,
     limit: MAX_ENTRIES + 1,
   });

@@ -131,25 +131,49 @@ function UnhideAllDialog({ entry: { origin, id } }: { readonly entry: EntryDetai
   );
 }
 
+async function unhide(entry: EntryDetail, without_notes: boolean): Promise<undefined> {
+  const of = { origin: entry.origin, id: entry.id };
+  const { still_hidden } = await state.sendAdminRequest('mark', { mark: 'shown', reason: '', of, without_notes });
+  state.dialog.value = still_hidden === undefined ? undefined : <UnhideAllDialog entry={entry} />;
+}
+
+/** The notes on a version that stays hidden may quote it in other words. */
+async function reviewAndUnhide(entry: EntryDetail): Promise<void> {
+  const { notes, count } = await state.sendAdminRequest('unhide_notes', { of: { origin: entry.origin, id: entry.id } });
+  if (count === 0) return unhide(entry, false);
+  state.dialog.value = (
+    <ConfirmDialog title="Unhide this entry?" verb="Unhide" send={({ show }) => unhide(entry, show === undefined)}>
+      <p>An earlier version stays hidden, and may be quoted in these notes:</p>
+      <ul>
+        {notes.map(({ sequence, client, text }) => (
+          <li key={sequence}>
+            <b>{client}</b> <bdi>{text}</bdi>
+          </li>
+        ))}
+        {count > notes.length ? <li>and {count - notes.length} more</li> : null}
+      </ul>
+      <label>
+        <input type="checkbox" name="show" defaultChecked /> Show these notes to readers too
+      </label>
+    </ConfirmDialog>
+  );
+}
+
 export function OperatorActions({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   const { sequence, origin, id, flags } = entry;
   const isHidden = flags.includes('hidden');
+  const hide = () => state.sendAdminRequest('mark', { mark: 'hidden', reason: '', of: { origin, id } });
   const setHidden = (): void => {
     // Keep the entry open after it disappears from the list, so that the operator can unhide it with one click.
     state.navigate(state.entryHref(sequence), true);
-    state
-      .sendAdminRequest('mark', { mark: isHidden ? 'shown' : 'hidden', reason: '', of: { origin, id } })
-      .then(({ still_hidden }) => {
-        if (still_hidden !== undefined) state.dialog.value = <UnhideAllDialog entry={entry} />;
-      })
-      .catch((error: unknown) => {
-        state.dialog.value = (
-          <Dialog title="Couldn’t update the entry">
-            <p>{getErrorMessage(error)}</p>
-            <CloseButton />
-          </Dialog>
-        );
-      });
+    (isHidden ? reviewAndUnhide(entry) : hide()).catch((error: unknown) => {
+      state.dialog.value = (
+        <Dialog title="Couldn’t update the entry">
+          <p>{getErrorMessage(error)}</p>
+          <CloseButton />
+        </Dialog>
+      );
+    });
   };
   return (
     <>

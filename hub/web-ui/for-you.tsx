@@ -3,52 +3,87 @@
 import { computed, effect, signal, useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { getErrorMessage } from '../../core/base/errors';
+import { UNDO_MS } from '../../core/model/entry/positions';
 import type { ForYouRow } from '../../core/model/protocol/web-api';
 import { formatShortDate, KindIcon, Link } from './components';
 import * as state from './state';
+import { takeReadMarks } from './upgrade/read-marks';
 
-/**
- * Storage key for the time of the last item that was read on each entry. Like a machine, a browser has its own read
- * marks. They are times, because a restored hub reuses numbers.
- */
-const READ_KEY = 'ctx-for-you-read';
-const loadReadTimes = () => JSON.parse(localStorage.getItem(READ_KEY) ?? '{}') as Readonly<Record<string, string>>;
-const readTimes = signal(loadReadTimes());
-addEventListener('storage', () => (readTimes.value = loadReadTimes()));
+const getMark = ({ key, at }: ForYouRow): string => `${key} ${at}`;
 
-const isRead = ({ key, at }: ForYouRow): boolean => at <= (readTimes.value[key] ?? '');
+/** The rows that were read in this tab, which the hub may not know yet. */
+const readMarks = signal<readonly string[]>([]);
+const isRead = (row: ForYouRow): boolean => !row.unread || readMarks.value.includes(getMark(row));
 
 /** Reading takes a reply off the list, but not a mention. */
 const rows = computed(() => (state.forYou.value?.rows ?? []).filter((row) => row.mentions.length > 0 || !isRead(row)));
-export const forYouCount = computed(() => rows.value.length);
+
+interface PendingDone {
+  readonly timer: number;
+  readonly send: () => void;
+}
+
+/** By their rows' marks, so that a question that arrives meanwhile isn't shown as done. */
+const pendingDones = signal<Readonly<Record<string, PendingDone | undefined>>>({});
+const findPendingDone = (row: ForYouRow): PendingDone | undefined => pendingDones.value[getMark(row)];
+
+function setPendingDone(row: ForYouRow, done?: PendingDone): void {
+  pendingDones.value = { ...pendingDones.value, [getMark(row)]: done };
+}
+
+export const forYouCount = computed(() => rows.value.filter((row) => findPendingDone(row) === undefined).length);
+
+function sendPositions(shownRows: readonly ForYouRow[], isDone = false): Promise<unknown> {
+  const positions = shownRows.map(({ key, position }) => ({
+    entry: key,
+    read: position,
+    ...(isDone && { done: position }),
+  }));
+  return state.sendUserRequest('positions_add', { positions });
+}
 
 // An item is read once its entry's page is on screen.
 effect(() => {
-  if (!state.isPageOpen.value) return;
   const { origin, first_id } = state.selectedEntry.value ?? {};
+  const openKey = state.isPageOpen.value && !state.isTabHidden.value ? `${origin}/${first_id}` : undefined;
   const allRows = state.forYou.value?.rows ?? [];
-  const openRow = allRows.find(({ key }) => key === `${origin}/${first_id}`);
-  if (openRow === undefined || state.isTabHidden.value || isRead(openRow)) return;
-  // Keep only the marks of entries that are still listed.
-  const keptTimes = Object.entries(loadReadTimes()).filter(([key]) => allRows.some((row) => row.key === key));
-  readTimes.value = { ...Object.fromEntries(keptTimes), [openRow.key]: openRow.at };
-  localStorage.setItem(READ_KEY, JSON.stringify(readTimes.value));
+  const wasRead = takeReadMarks(state.forYou.value);
+  const readRows = allRows.filter((row) => (row.key === openKey || wasRead(row)) && !isRead(row));
+  if (readRows.length === 0) return;
+  readMarks.value = [...readMarks.value, ...readRows.map(getMark)];
+  // If that fails, they are unread again on the next visit.
+  sendPositions(readRows).catch(() => undefined);
+});
+
+addEventListener('pagehide', () => {
+  for (const done of Object.values(pendingDones.value)) done?.send();
 });
 
 function Item({ row }: { readonly row: ForYouRow }): JSX.Element {
-  const { entry, origin, at, summary, quote, mentions, notes } = row;
+  const { entry, origin, at, summary, quote, mentions } = row;
   const problem = useSignal('');
-  const markDone = (): void => {
-    state.sendUserRequest('mentions_done', { done: { mentions: [...mentions, ...notes] } }).then(
-      // The button goes with its row.
-      () => document.getElementById('for-you')?.focus(),
-      (error: unknown) => (problem.value = getErrorMessage(error)),
-    );
+  const pendingDone = findPendingDone(row);
+
+  const send = (): void => {
+    clearTimeout(findPendingDone(row)?.timer);
+    // The button goes with its row.
+    if (document.activeElement?.id === `done-${entry.sequence}`) document.getElementById('for-you')?.focus();
+    setPendingDone(row, { timer: 0, send: () => undefined });
+    sendPositions([row], true).catch((error: unknown) => {
+      problem.value = getErrorMessage(error);
+      setPendingDone(row);
+    });
   };
-  const canMarkDone = mentions.length > 0 && state.currentUser.value?.replies !== 'old_session';
+  const toggleDone = (): void => {
+    clearTimeout(pendingDone?.timer);
+    problem.value = '';
+    setPendingDone(row, pendingDone === undefined ? { timer: window.setTimeout(send, UNDO_MS), send } : undefined);
+  };
+  const canMarkDone =
+    pendingDone?.timer !== 0 && mentions.length > 0 && state.currentUser.value?.replies !== 'old_session';
 
   return (
-    <li>
+    <li class={pendingDone && 'done'}>
       <Link href={state.entryPage(entry.sequence)} class={isRead(row) ? 'row' : 'row new'}>
         <KindIcon kind={entry.kind} />
         <span class="title">
@@ -65,8 +100,9 @@ function Item({ row }: { readonly row: ForYouRow }): JSX.Element {
         </span>
       </Link>
       {canMarkDone ? (
-        <button type="button" onClick={markDone}>
-          Done<span class="unseen"> with {entry.title}</span>
+        <button type="button" id={`done-${entry.sequence}`} onClick={toggleDone}>
+          {pendingDone === undefined ? 'Done' : 'Undo'}
+          <span class="unseen">{`${pendingDone === undefined ? '' : ' Done'} with ${entry.title}`}</span>
         </button>
       ) : null}
       {problem.value === '' ? null : <p role="alert">{problem.value}</p>}
@@ -84,7 +120,7 @@ const Items = (): JSX.Element => (
 
 /** The top of the first screen. */
 export function ForYouSection(): JSX.Element {
-  if (forYouCount.value === 0) return <></>;
+  if (rows.value.length === 0) return <></>;
   return (
     <section aria-labelledby="for-you">
       <div class="above">
@@ -103,7 +139,7 @@ function summarize(): string {
   if (state.forYou.value?.incomplete === true) return 'The hub is still indexing…';
   if (state.forYou.value?.more === true)
     return 'Only the newest 50 entries with mentions, and as many with replies, are considered.';
-  if (forYouCount.value > 0) return 'A mention stays here until you reply or choose Done.';
+  if (rows.value.length > 0) return 'A mention stays here until you reply or choose Done.';
   return state.forYou.value === undefined ? '' : 'Nothing is waiting. Mentions and replies for you appear here.';
 }
 

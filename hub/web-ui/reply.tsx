@@ -6,6 +6,7 @@ import { useLayoutEffect, useRef } from 'preact/hooks';
 import { getErrorMessage } from '../../core/base/errors';
 import { formatNames, type MentionNotice, summarizeMentions } from '../../core/model/entry/mention-notice';
 import { listMentions } from '../../core/model/entry/mentions';
+import { toNoteId } from '../../core/model/entry/note-id';
 import { getNoteNoun, isNoteBy } from '../../core/model/entry/notes';
 import type { EntryDetail, ReplyAccess } from '../../core/model/protocol/web-api';
 import { ReplyBox } from '../../core/reading/reply-box/reply-box';
@@ -34,6 +35,8 @@ async function describeMentions({ origin, type }: EntryDetail, text: string): Pr
 /** A flag or an erasure reloads the page, which must not take the keyboard away from a user who is typing. */
 let interrupted: { readonly href: string; readonly cursor: number } | undefined;
 
+const attempts = new Map<string, { readonly text: string; readonly id: string }>();
+
 function ReplyForm({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   const container = useRef<HTMLDivElement>(null);
   const status = useRef<HTMLParagraphElement>(null);
@@ -47,7 +50,12 @@ function ReplyForm({ entry }: { readonly entry: EntryDetail }): JSX.Element {
     async function send(text: string): Promise<void> {
       const { origin, type, id } = latest.current;
       notice.value = {};
-      await state.sendUserRequest('reply', { to: { origin, type, id }, text, format: 'markdown' });
+      // A reply may arrive although its request fails, so the next attempt has the same ID.
+      const attempt = attempts.get(draftKey);
+      const note_id = attempt?.text === text ? attempt.id : toNoteId(crypto.randomUUID());
+      attempts.set(draftKey, { text, id: note_id });
+      await state.sendUserRequest('reply', { to: { origin, type, id }, text, format: 'markdown', note_id });
+      attempts.delete(draftKey);
       box.markSent(text);
       notice.value = await describeMentions(latest.current, text);
     }

@@ -265,8 +265,8 @@ const requestedEntry = computed(() => {
 /** Whether the link's entry ID differs from that of the entry that now has the link's number. */
 export const isLinkRenumbered = computed(() => {
   const linkedId = currentUrl.value.searchParams.get(ID_PARAM);
-  const id = requestedEntry.value?.id;
-  return linkedId !== null && id !== undefined && id !== linkedId;
+  const { id, link_ids = [id] } = requestedEntry.value ?? {};
+  return linkedId !== null && id !== undefined && !link_ids.includes(linkedId);
 });
 export const selectedEntry = computed(() => (isLinkRenumbered.value ? null : requestedEntry.value));
 const allNotesPath = computed(() => `${getEntryPath(selectedEntry.value?.sequence ?? 0)}?notes=all`);
@@ -615,17 +615,24 @@ export async function startApp(): Promise<void> {
   onSignedIn(signedInUser);
 }
 
-const post = (path: string, body: unknown): Promise<Response> =>
-  fetchFromHub(path, { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) });
+/** @param keepalive finishes a small request even if the tab is closed */
+const post = (path: string, body: unknown, keepalive = false): Promise<Response> =>
+  fetchFromHub(path, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify(body),
+    keepalive,
+  });
 
 interface ResponseKinds {
   readonly person_invite: 'invited';
   readonly person_remove: 'removed';
   readonly mark: 'marked';
+  readonly unhide_notes: 'unhide_notes';
   readonly reply: 'replied';
   readonly note_erase: 'marked';
   readonly user_names: 'user_names';
-  readonly mentions_done: 'mentions_done';
+  readonly positions_add: 'positions_added';
 }
 
 /** Creates a function that sends a request as a session would, and throws an error with the hub's message. */
@@ -635,13 +642,16 @@ function createSender(path: string) {
     body: Omit<Extract<Request, { kind: K }>, 'kind' | 'request'>,
   ): Promise<Extract<HubResponse, { kind: ResponseKinds[K] }>> => {
     const unreachable = new Error('The hub isn’t responding. Try again in a moment.');
-    const response = await post(path, { kind, ...body }).catch(() => Promise.reject(unreachable));
+    const response = await post(path, { kind, ...body }, kind === 'positions_add').catch(() =>
+      Promise.reject(unreachable),
+    );
     if (response.status === UNAUTHENTICATED) await handleUnauthenticated(response);
     if (response.status === NOT_FOUND) throw new Error('You no longer have operator permissions. Sign in again.');
     // A proxy's error isn't JSON.
     const result: unknown = await response.json().catch(() => Promise.reject(unreachable));
     if (!response.ok) throw new Error((result as { error: { message: string } }).error.message);
-    if (kind !== 'user_names') refresh();
+    if (kind === 'positions_add') loadForYou();
+    else if (kind !== 'user_names') refresh();
     return result as Extract<HubResponse, { kind: ResponseKinds[K] }>;
   };
 }

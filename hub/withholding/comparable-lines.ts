@@ -6,6 +6,7 @@
  */
 
 import { blankFencedCode } from '../../core/base/code-fence';
+import { getTitle } from '../../core/model/entry/entry';
 import { isBookkeepingField } from '../../core/model/fields/field-table';
 import { readLabelKey } from '../../core/model/fields/labels';
 import { parseRecordContent, splitDocument } from '../../core/model/fields/record-content';
@@ -175,6 +176,16 @@ export const listAllPassages = (content: string): readonly ComparableText[] => l
 /** Lists the reduced form of every passage in a text, such as `useredisforjobs`. */
 export const listComparableLines = (content: string): string[] =>
   listAllPassages(content).map(({ reduced }) => reduced);
+
+/** Shorter lines are inside too many words. */
+const MIN_PROSE_LENGTH = 4;
+
+/** Lists what another text may quote of a version: its title and its passages, but not its date or status. */
+export function listProseLines(content: string): string[] {
+  const prose = content.split('\n').filter((line) => !isBookkeepingField(readLabelKey(line)));
+  const lines = [reduceLine(getTitle(content)), ...listComparableLines(prose.join('\n'))];
+  return lines.filter(({ length }) => length >= MIN_PROSE_LENGTH);
+}
 
 /**
  * Lists the lines to remember when a version is erased. Its title is skipped like a heading, unless the entry says

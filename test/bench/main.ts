@@ -19,6 +19,7 @@ import { imagesGroup } from './groups/images';
 import { memoryGroup } from './groups/memory';
 import { mirrorGroup, mirrorNodesGroup } from './groups/mirror';
 import { pageGroup } from './groups/page';
+import { positionsGroup } from './groups/positions';
 import { postgresGroup } from './groups/postgres';
 import { projectHomeGroup } from './groups/project-home';
 import { promptsGroup } from './groups/prompts';
@@ -64,6 +65,7 @@ const GROUPS: Readonly<Record<string, Group>> = {
   adoption: adoptionGroup,
   'share-to-seen': shareToSeenGroup,
   chat: chatGroup,
+  positions: positionsGroup,
   cluster: clusterGroup,
   postgres: postgresGroup,
 };

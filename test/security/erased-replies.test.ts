@@ -3,9 +3,10 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { filesWith } from '../support/files-with';
-import { backupTarget, hubCommand, logEntries } from '../support/hub-log';
+import { backupTarget, hubCommand, logEntries, logFile } from '../support/hub-log';
 import { type HubProcess, startHub } from '../support/hub-process';
 import { ENGINES, MirrorNodes } from '../support/mirror-nodes';
+import { replaceText } from '../support/mirrored-repository';
 import { operate, projectSession } from '../support/people';
 import { isPostgresHere } from '../support/postgres-server';
 import { removeTempDirs, until } from '../support/processes';
@@ -14,6 +15,7 @@ import { story } from '../support/story';
 import { type Folder, joinTeam, startProject } from '../support/team';
 
 interface Shown {
+  readonly number: number;
   readonly flag?: { readonly kind: string; readonly reason: string };
   readonly notes?: readonly { readonly sequence: number; readonly text: string }[];
   readonly replies?: readonly { readonly text: string }[];
@@ -123,11 +125,60 @@ for (const engine of ['one node', ...ENGINES] as const)
     it("aren't served or kept while their entry is hidden", async () => {
       await operate(hub, 'hide', 'shop/hidden');
       assert.doesNotMatch(await readServed(), /cedar lynx/);
-      await bob.print('sync');
-      assert.deepEqual(filesWith(path.dirname(bob.cwd), 'cedar lynx'), []);
+      for (const folder of [ada, bob]) await folder.print('sync');
+      // Its writer keeps one copy, in case a restore loses it.
+      const copies = [ada, bob].flatMap(({ cwd }) => filesWith(path.dirname(cwd), 'cedar lynx'));
+      assert.deepEqual(
+        copies.map((file) => path.basename(path.dirname(file))),
+        ['notes'],
+      );
       await operate(hub, 'unhide', 'shop/hidden');
       assert.deepEqual(await listReplies(bob, 'hidden'), ['cedar lynx']);
     });
+
+    it('come back with their corrected entry, except those that repeat the hidden text', async () => {
+      const leak = 'The safe opens with the rowan badger code.';
+      await ada.print('add', 'learning', 'Entry safe', '-m', leak, '--id', 'safe', '--share');
+      for (const text of ['Is that wise?', `> ${leak}\n\nReally?`]) await bob.print('reply', 'shop/safe', text);
+      await bob.print('flag', 'shop/safe', 'outdated', 'We have a new safe');
+      const { number } = await show(bob, 'safe');
+      const link = (await bob.print('show', 'shop/safe', '--link')).trim();
+      await operate(hub, 'hide', 'shop/safe');
+      replaceText(ada, '.context/LEARNINGS.md', leak, 'Ask at the desk.');
+      await ada.run('share', '--id', 'safe');
+
+      const { stdout, stderr } = succeeded(await hubCommand(hub.dataDir, 'unhide', 'shop/safe'));
+      assert.match(stderr, /Is that wise\?[^]*new safe/);
+      assert.match(stdout, /Readers have 2 notes again\. 1 note stays hidden\./);
+      const { entry } = await bob.json<{ entry: Shown }>('show', String(number));
+      assert.deepEqual(
+        [entry.number, entry.replies?.map(({ text }) => text), entry.notes?.map(({ text }) => text)],
+        [number, ['Is that wise?'], ['We have a new safe']],
+      );
+      assert.doesNotMatch(await readServed(), /rowan badger/);
+      assert.match(await bob.print('show', link), /Ask at the desk/);
+
+      await operate(hub, 'hide', 'shop/safe');
+      await operate(hub, 'unhide', 'shop/safe', '--without-notes');
+      assert.doesNotMatch(await readServed(), /Is that wise/);
+    });
+
+    if (engine === 'one node')
+      it('are imported with their writers, except the erased and the hidden ones', async () => {
+        const other = await startHub();
+        try {
+          for (let run = 0; run < 2; run++) await hubCommand(other.dataDir, 'import', logFile(hub.dataDir));
+          const reader = await startProject(await joinTeam(other, 'dee'), 'press');
+          assert.deepEqual(
+            [await listReplies(reader, 'flagged'), await listReplies(reader, 'hidden')],
+            [['It stays'], ['cedar lynx']],
+          );
+          assert.match(await reader.print('show', 'shop/flagged'), /wrong[^]*bob[^]*It stays/i);
+          assert.doesNotMatch(JSON.stringify(logEntries(other.dataDir)), /rowan badger|Is that wise/);
+        } finally {
+          await other.stop();
+        }
+      });
 
     if (engine === 'one node')
       it('stay erased after a restore', async () => {

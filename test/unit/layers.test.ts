@@ -365,6 +365,7 @@ describe('layers', () => {
       'core/machine/cache-db/flag-queries.ts',
       'core/model/lifecycle/note-thread.ts',
       'hub/engine/erase-notes.ts',
+      'hub/engine/returning-notes.ts',
     ]);
     // The cache also copies flags to another cache.
     assert.deepEqual(listUsers(/import .*\bselectFlags\b/), [

@@ -117,7 +117,9 @@ describe('the protocol reference', () => {
   it("lists exactly the contents of the user's folder", () => {
     const documented = named(section("## The user's folder")).map((name) => name.split('/')[0]);
     const used = sourcesOf('core', 'cli', 'hub', 'extension').flatMap(
-      (code) => code.match(/(?<=(?:ctxHome\([\w.]+, |getHookStateFile\(|CONVERSATIONS_DIR = )')[^']+/g) ?? [],
+      (code) =>
+        code.match(/(?<=(?:ctxHome\([\w.]+, |getHookStateFile\(|new UserFile<.*>\(|CONVERSATIONS_DIR = )')[^']+/g) ??
+        [],
     );
     assert.deepEqual(new Set(documented), new Set([...used, ...Object.keys(CONSENT_COMMANDS)]));
   });

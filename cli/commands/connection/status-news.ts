@@ -5,7 +5,12 @@
 
 import { onHubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
-import { listOtherReplies, loadUserFeed } from '../../../core/client/catalog/user-feed';
+import {
+  listOtherReplies,
+  loadUserFeed,
+  describeLostNotes,
+  listLostNotes,
+} from '../../../core/client/catalog/user-feed';
 import {
   type OutdatedSource,
   countPendingUpdates,
@@ -14,6 +19,7 @@ import {
 import type { ProjectPaths } from '../../../core/client/project/project-directory';
 import { hasRuleFiles } from '../../../core/client/rules/has-rule-files';
 import { loadRulesConfig } from '../../../core/client/rules/rule-files';
+import { readConnection } from '../../../core/client/state/connection-file';
 import { ENTRY_KINDS } from '../../../core/model/entry/entry-kind';
 import { describeReplyCount } from '../../../core/model/entry/notes';
 import type { Wording } from '../../../core/model/entry/wording';
@@ -71,7 +77,9 @@ export async function collectNews(
   const { entries = [], hasMore = false, flags = [], mentioned = [], answers = [], replied = [] } = page ?? {};
   if (page?.forYouWarning !== undefined && isOnline) createNoticePrinter(io)(page.forYouWarning);
   const forYouEntries = [...flags, ...[...mentioned, ...answers, ...replied].map(({ entry }) => entry)];
+  const connection = await readConnection(paths, io.env).catch(onHubError(() => undefined));
   return {
+    lostNotes: connection === undefined ? [] : await listLostNotes(io.env, connection),
     unreadItems: entries.filter((entry) => page?.isUnread(entry)),
     forYouSequences: new Set(forYouEntries.map(({ sequence }) => sequence)),
     hasMore,
@@ -91,12 +99,23 @@ export async function collectNews(
 
 type News = Awaited<ReturnType<typeof collectNews>>;
 
-export const newsToJson = ({ unreadItems, flags, outdatedSources, otherFolders, dropped, hidden }: News): object => ({
+export const newsToJson = ({
+  unreadItems,
+  flags,
+  outdatedSources,
+  otherFolders,
+  dropped,
+  hidden,
+  lostNotes,
+}: News): object => ({
   unread: unreadItems.length,
   flags: flags.map(toFlagJson),
   other_folders: otherFolders,
   ...(dropped.length > 0 && { dropped }),
   ...(hidden.length > 0 && { hidden }),
+  ...(lostNotes.length > 0 && {
+    lost_notes: lostNotes.map(({ kind, entry, at, text }) => ({ kind, entry, at, text })),
+  }),
   rules_behind: outdatedSources.map(({ source, count }) => ({ source, count })),
 });
 
@@ -145,5 +164,6 @@ export function formatNews(news: News, wording: Wording): string[] {
     .filter(([, lines]) => lines.length > 0)
     .flatMap(([heading, lines]) => ['', heading, ...lines]);
   const droppedLines = news.dropped.length === 0 ? [] : ['', ...formatDroppedEntries(news.dropped)];
-  return [...droppedLines, ...sectionLines, ...formatWaitingFolders(news.otherFolders, wording)];
+  const lostLines = news.lostNotes.length === 0 ? [] : ['', ...describeLostNotes(news.lostNotes)];
+  return [...droppedLines, ...lostLines, ...sectionLines, ...formatWaitingFolders(news.otherFolders, wording)];
 }

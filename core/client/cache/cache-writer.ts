@@ -36,6 +36,7 @@ import {
 import type { Outbox } from '../outbox/outbox';
 import type { Connection } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
+import { keepNotes, listOwnNotes } from '../state/kept-notes';
 import type { HubSession, FeedFilter } from '../transport/hub-session';
 import { readRetractedIds } from '../transport/mark-pages';
 import { readAuthorizedSequence, saveAuthorizedSequence } from './authorized-position';
@@ -43,7 +44,7 @@ import { freezeCache, releaseCache, removeUnsubscribedCaches, unfreezeCache } fr
 import { ExportScheduler } from './export-scheduler';
 import type { Journal } from './journal';
 import { LedgerUpdater } from './ledger-updater';
-import { describeLostNotes } from './lost-notes';
+import { keepCachedNotes } from './lost-notes';
 import { readExportPosition, readExportedSequence, formatExportPosition } from './markdown-export';
 import {
   getFrozenCachePath,
@@ -167,6 +168,7 @@ export class CacheWriter {
     const { receivedEntries, localEntries, marks, skippedCount } = incoming;
     // Those databases follow no marks. They are fetched again when the user next looks at "For you".
     if (marks.some(({ kind }) => kind === 'hidden')) await removeUnsubscribedCaches(this.options.env, this.connection);
+    await keepNotes(this.options.env, this.connection, listOwnNotes(marks, this.connection.client));
     if (isAhead) {
       const outcome = await this.storeInCache(batch, incoming);
       if (outcome === 'behind') {
@@ -295,7 +297,7 @@ export class CacheWriter {
   /** Recovers when the hub's log has diverged: requeues the entries that this machine sent, and resyncs the rest. */
   async rewind(session: Pick<HubSession, 'syncPage'>): Promise<void> {
     const { outbox, journal, log } = this.options;
-    const lostNotes = await describeLostNotes(session, this.cache);
+    await keepCachedNotes(this.options.env, this.cache);
     // A client that awaits approval again can't read.
     await readRetractedIds(session, this.connection.project).then(
       (ids) => this.ledger.applyMissedRetractions(ids),
@@ -309,7 +311,6 @@ export class CacheWriter {
     const resendNotice =
       requeuedCount === 0 ? '' : ` Resending ${pluralize(requeuedCount, 'local entry', 'local entries')}.`;
     log(`The hub was restored. Resyncing all entries.${resendNotice}`);
-    if (lostNotes !== undefined) log(lostNotes);
   }
 
   close(): Promise<void> {

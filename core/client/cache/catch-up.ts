@@ -82,6 +82,7 @@ export async function catchUp(projectDir: string, options: CatchUpOptions): Prom
         reject(asHubError(error)),
       );
     });
+    await connector.resendNotes();
     return { ...totals, snapshot };
   } finally {
     await connector.close(sessionController, connectTask, closeGraceMs);

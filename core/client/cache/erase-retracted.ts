@@ -23,6 +23,7 @@ import { listBackupDirs, type ConnectedProject, listConnectedProjects } from '..
 import type { Connection } from '../state/connection-file';
 import { type HubFolder, listOtherFolders } from '../state/hub-folder';
 import { removeIndexFiles } from '../state/index-folder';
+import { eraseKeptNotes, KEPT_NOTES } from '../state/kept-notes';
 import { pruneCaches } from './cache-lifecycle';
 import { listJournals } from './journal-list';
 import { getExportPath, getMarkdownPath, writeExport } from './markdown-export';
@@ -145,6 +146,9 @@ export async function eraseRetracted(
   for (const file of new Set(connections.flatMap((connection) => listCachePaths(env, connection)))) {
     await collectFailure(file, new EntryCache(file).erase(retractions));
   }
+
+  const usersByFile = new Map(connections.map((connection) => [KEPT_NOTES.getPath(env, connection), connection]));
+  for (const [file, user] of usersByFile) await collectFailure(file, eraseKeptNotes(env, user, retractions));
 
   for (const project of projects) {
     const { folder, connection, backup } = project;

@@ -59,7 +59,7 @@ export class LedgerUpdater {
   /** Records versions that this folder never received, so that the versions around them form one chain. */
   async recordWithheldVersions(projectVersions: readonly WithheldVersion[]): Promise<void> {
     const records = projectVersions
-      .filter(({ id }) => !this.recordedIds.has(id))
+      .filter(({ id, supersedes }) => !this.recordedIds.has(id) && supersedes !== id)
       .map(({ id, type, sequence, supersedes }) => ({ ...createWithheldRecord(id), type, sequence, supersedes }));
     await this.outbox.recordRetracted(records);
   }

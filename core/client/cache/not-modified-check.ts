@@ -18,6 +18,8 @@ import type { Hello } from '../../model/protocol/responses';
 import type { SyncSnapshot } from '../../model/sync/sync-state';
 import type { Connection } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
+import { KEPT_NOTES } from '../state/kept-notes';
+import { POSITIONS } from '../state/positions-file';
 import { readExportPosition, formatExportPosition } from './markdown-export';
 import { createProjectCache } from './project-cache';
 
@@ -57,9 +59,10 @@ export async function loadLastSync(
   const { entries } = createProjectCache(env, connection, onWarning);
   const progress = await entries.progress();
   const exportPosition = readExportPosition(folder.project);
-  const files = [folder.connection, folder.outbox, folder.ledger, folder.rejected];
+  const files = [folder.connection, folder.outbox, folder.ledger, folder.rejected].map(({ file }) => file);
+  files.push(KEPT_NOTES.getPath(env, connection), POSITIONS.getPath(env, connection));
   const localFingerprint = sha256Hex(
-    JSON.stringify([{ ...progress, at: '' }, exportPosition, files.map(({ file }) => getFileStamp(file))]),
+    JSON.stringify([{ ...progress, at: '' }, exportPosition, files.map((file) => getFileStamp(file))]),
   );
   const file = path.join(folder.backupDir, 'last-session');
 

@@ -49,6 +49,8 @@ export interface StoredReadMark extends ViewMark {
   readonly isSeeded?: boolean | undefined;
   /** The mark as it was while reading still took a mention off "For you". Those mentions count as done. */
   readonly doneMark?: DoneMark | undefined;
+  /** Set once the user's positions have what this mark says about mentions and replies. */
+  readonly hasPositions?: true | undefined;
 }
 
 const NOTHING_READ: ReadMark = { upTo: 0, beyond: [] };
@@ -84,7 +86,7 @@ async function readMarksFile(file: string): Promise<MarksFile | undefined> {
   let isConverted = false;
   for (const [viewKey, mark] of Object.entries(stored.marks ?? {})) {
     if (!isReadMark(mark)) continue;
-    const isOld = !isReadMark(mark.doneMark);
+    const isOld = mark.hasPositions !== true && !isReadMark(mark.doneMark);
     marks[viewKey] = isOld ? { ...mark, doneMark: toDoneMark(mark, stats?.mtime) } : mark;
     isConverted ||= isOld;
   }
@@ -115,7 +117,13 @@ export async function startReadMarks(
   env: Env,
   { hub, head, time }: Pick<Hello, 'hub' | 'head' | 'time'>,
 ): Promise<void> {
-  const mark = { upTo: head.sequence, beyond: [], upToTime: time, joinedAt: head.sequence, doneMark: NOTHING_READ };
+  const mark = {
+    upTo: head.sequence,
+    beyond: [],
+    upToTime: time,
+    joinedAt: head.sequence,
+    hasPositions: true as const,
+  };
   const addFirstMark = (marks: MarksByView): Promise<MarksByView> =>
     Promise.resolve(Object.keys(marks).length > 0 ? marks : { [getViewKey({})]: mark });
   // Without the file, the first feed estimates a mark.
@@ -135,7 +143,7 @@ async function estimateMark(paths: ProjectPaths, env: Env, cache: ProjectCache):
       .filter((sequence) => sequence > upTo)
       .map((sequence) => selectEntryUpTo(sql, sequence))
       .filter((entry) => entry !== undefined);
-    return { upTo, beyond: listedEntries.map(entryKey) };
+    return { upTo, beyond: listedEntries.map(entryKey), hasPositions: true };
   });
 }
 
@@ -164,7 +172,7 @@ async function findMark(marks: MarksByView, { connection, entries }: ProjectCach
   if (storedMark === undefined) return undefined;
   const mark = (await entries.read((sql) => rewindIfRestored(sql, storedMark))) ?? storedMark;
   return ownMark === undefined
-    ? { ...mark, startedAt: mark.upTo, upToByProject: undefined, doneMark: NOTHING_READ }
+    ? { ...mark, startedAt: mark.upTo, upToByProject: undefined, doneMark: mark.doneMark && NOTHING_READ }
     : mark;
 }
 
@@ -215,7 +223,8 @@ export async function updateReadMark(
     if (baseMark === undefined) return marks;
 
     const oldMark = {
-      doneMark: storedMark?.doneMark ?? NOTHING_READ,
+      doneMark: storedMark?.doneMark,
+      hasPositions: storedMark === undefined ? (true as const) : storedMark.hasPositions,
       ...baseMark,
       ...mergeReadMarks(baseMark, seed ?? {}),
     };

@@ -20,6 +20,7 @@ import { type Ledger, readLedger } from '../outbox/share-ledger';
 import { projectPaths } from '../project/project-directory';
 import type { Connection } from '../state/connection-file';
 import { ensureHubFolder, type HubFolder } from '../state/hub-folder';
+import { describeLostNotes, type KeptNote } from '../state/kept-notes';
 import { listAddresses, openFirstReachable, filterUsableAddresses } from '../transport/address-failover';
 import type { HubSession } from '../transport/hub-session';
 import { openWithRenewal } from '../transport/sign-in-renewal';
@@ -35,6 +36,8 @@ export interface SyncOptions extends CacheListener {
   readonly onChange: (snapshot: SyncSnapshot) => void;
   /** Receives a message when another user starts sharing under this project's name. Defaults to `log`. */
   readonly onSharing?: ((message: string) => void) | undefined;
+  /** Receives the notes that a restore has lost, and that only the user can send again. Defaults to `log`. */
+  readonly onLostNotes?: ((notes: readonly KeptNote[]) => void) | undefined;
   /** Called if the sign-in could not be renewed, but still works. Defaults to `log`. */
   readonly onRenewalFailed?: ((failure: HubError) => void) | undefined;
   readonly onShared?: ((outcome: BatchOutcome) => void) | undefined;
@@ -85,6 +88,7 @@ export class SyncConnector {
   private readonly failover: SyncFailover;
   private writer: CacheWriter | undefined;
   private session: HubSession | undefined;
+  private syncSession: SyncSession | undefined;
   private preferredAddresses: readonly string[] = [];
   private isClosed = false;
 
@@ -109,6 +113,11 @@ export class SyncConnector {
 
   snapshot(): SyncSnapshot {
     return { ...this.status.state, outbox: this.sender.pendingCount, outboxError: this.sender.lastError };
+  }
+
+  /** Resends the notes whose entries this session has brought back. */
+  async resendNotes(): Promise<void> {
+    await this.syncSession?.resendNotes();
   }
 
   /**
@@ -195,6 +204,9 @@ export class SyncConnector {
   ): Promise<HubError | 'reconnect now'> {
     const { connection, status, outbox, sender } = this;
     const { log, onSharing = log, isReceiveOnly } = this.options;
+    const logLostNotes = (notes: readonly KeptNote[]): void => {
+      for (const line of describeLostNotes(notes)) log(line);
+    };
     const shouldSend = isReceiveOnly !== true;
     const syncSession = new SyncSession(session, {
       connection,
@@ -206,7 +218,9 @@ export class SyncConnector {
       log,
       onSharing,
       onHideNotices: this.options.onCacheReplaced,
+      onLostNotes: this.options.onLostNotes ?? logLostNotes,
     });
+    this.syncSession = syncSession;
     this.session = session;
     status.updateSilently({ isLeaderless: session.isLeaderless });
 

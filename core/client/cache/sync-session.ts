@@ -7,18 +7,20 @@ import { isNoteKind } from '../../model/entry/entry';
 import { withSalt } from '../../model/entry/salts';
 import type { Cursor } from '../../model/protocol/log-line';
 import { accessKey, formatPendingApproval } from '../../model/protocol/read-access';
-import type { EntriesPush } from '../../model/protocol/responses';
+import type { EntriesPush, MentionState } from '../../model/protocol/responses';
 import type { BackgroundSender } from '../outbox/background-sender';
 import type { Outbox } from '../outbox/outbox';
 import { type Ledger, readLedger } from '../outbox/share-ledger';
 import { getClientId } from '../state/connection-file';
+import type { KeptNote } from '../state/kept-notes';
 import type { HubSession } from '../transport/hub-session';
 import type { ActiveConnection } from './active-connection';
 import type { CacheWriter } from './cache-writer';
 import { updateHideNotices } from './hide-notices';
 import { assertNoLostEntries } from './lost-entries';
+import { NoteHandBack } from './lost-notes';
 import { handBackRetractions } from './lost-retractions';
-import { receiveMentionState, updateMentionState } from './mention-state';
+import { exchangePositions, receiveMentionState } from './position-exchange';
 import type { SyncStatus } from './sync-status';
 
 interface SyncSessionOptions {
@@ -31,6 +33,7 @@ interface SyncSessionOptions {
   readonly log: (message: string) => void;
   readonly onSharing: (message: string) => void;
   readonly onHideNotices: (() => void) | undefined;
+  readonly onLostNotes: (notes: readonly KeptNote[]) => void;
 }
 
 export class SyncSession {
@@ -41,14 +44,24 @@ export class SyncSession {
   private hasEnded = false;
   /** Whether a batch has shown that the project has hidden entries. */
   private hasHides = false;
+  /** The requests that a batch or a message from the hub has caused. */
   private readonly noticeQueue = new SerialQueue();
+  private readonly notes: NoteHandBack;
   /** Tells the sender that the session is closed on purpose, so that it doesn't report that as a failure. */
   private readonly resetController = new AbortController();
 
   constructor(
     private readonly session: HubSession,
     private readonly options: SyncSessionOptions,
-  ) {}
+  ) {
+    const { outbox, writer, log, onLostNotes } = options;
+    this.notes = new NoteHandBack(session, { env: outbox.folder.env, user: writer.connection, log, onLostNotes });
+  }
+
+  /** Resends the notes whose entries have come back. A failure can wait for the next session. */
+  resendNotes(): Promise<void> {
+    return this.noticeQueue.run(() => this.notes.retry().catch(onHubError(() => undefined)));
+  }
 
   /**
    * Runs until the session has closed.
@@ -101,6 +114,7 @@ export class SyncSession {
         log,
       };
       await handBackRetractions(session, outbox, ledger, options);
+      await this.handBackNotes();
     }
 
     await this.saveHubInfo();
@@ -123,17 +137,26 @@ export class SyncSession {
   }
 
   /** A failure can wait for the next session, and must not keep entries from arriving. */
+  private async handBackNotes(): Promise<void> {
+    const { writer, shouldSend } = this.options;
+    const canSend = shouldSend && !this.session.isLeaderless;
+    await this.notes.start(writer.confirmedSequence, canSend).catch(onHubError(() => undefined));
+  }
+
+  /** A failure can wait for the next session, and must not keep entries from arriving. */
   private async shareMentionState(): Promise<void> {
     const { session } = this;
     const { env } = this.options.outbox.folder;
     const { connection } = this.options.writer;
     const ignoreFailure = onHubError(() => undefined);
+    const differs = (state: MentionState) => receiveMentionState(env, connection, state).catch(ignoreFailure);
+    const exchange = (): Promise<void> => exchangePositions(session, env, connection).catch(ignoreFailure);
     session.onMentionState = async (state) => {
-      await updateMentionState(env, connection, state).catch(ignoreFailure);
+      // Don't wait, because the response comes after this message.
+      if (await differs(state)) void this.noticeQueue.run(exchange);
     };
-    const done = await receiveMentionState(session.hello, env, connection).catch(ignoreFailure);
-    // Don't wait, because a hub that can't write can still be read.
-    if (done !== undefined) void session.request({ kind: 'mentions_done', done }, 'mentions_done').catch(ignoreFailure);
+    const state = session.hello.mention_state;
+    if (state !== undefined && (await differs(state))) await exchange();
   }
 
   /** Saves the hub's addresses and features, which its `hello` lists, in the connection file. */
@@ -214,6 +237,8 @@ export class SyncSession {
       this.resetController.abort();
       void this.session.close();
     } else {
+      // Don't wait, because the response comes after the batches that this one holds up.
+      if (this.notes.isWaiting && this.noticeQueue.size <= 1) void this.resendNotes();
       status.advance(batch.cursor, batch.cursor);
     }
   }

@@ -14,7 +14,7 @@ import { type GuideView, parseGuideReference } from '../../documents/guides/guid
 import { isPage } from '../../documents/guides/page-names';
 import { selectSyncProgress, type SyncProgress } from '../../machine/cache-db/entry-cache';
 import { EntryReader, type EntryHistory, type FlagAnswer } from '../../machine/cache-db/entry-reader';
-import { selectEntryUpTo } from '../../machine/cache-db/feed-queries';
+import { selectEntryUpTo, selectNumberedVersion } from '../../machine/cache-db/feed-queries';
 import {
   type ForYou,
   type ForYouQuery,
@@ -455,9 +455,8 @@ export class Catalog {
   }
 
   /** Finds the version with a sequence number, as it was sent. */
-  async getVersion(sequence: number): Promise<StoredEntry | undefined> {
-    const version = await this.source.readShared((sql) => selectEntryUpTo(sql, sequence));
-    return version?.sequence === sequence ? version : undefined;
+  getVersion(sequence: number): Promise<StoredEntry | undefined> {
+    return this.source.readShared((sql) => selectNumberedVersion(sql, sequence));
   }
 
   /**

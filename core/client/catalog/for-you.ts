@@ -1,22 +1,19 @@
-/** Loads what is "For you" in a project, whatever it subscribes to, and takes mentions off that list. */
+/** Loads what is "For you" in a project, whatever it subscribes to. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { type HubError, onHubError } from '../../base/errors';
-import type { ForYou, ForYouQuery, MentionedEntry } from '../../machine/cache-db/for-you';
-import type { Env } from '../../machine/files/platform';
-import { assertDone, isDone, type MentionId } from '../../model/entry/done-mentions';
+import { onHubError } from '../../base/errors';
+import type { ForYou, ForYouQuery } from '../../machine/cache-db/for-you';
+import { getOldestMentionTime } from '../../model/entry/done-mentions';
 import type { Note } from '../../model/entry/notes';
-import { isAnswerUnread, isMentionRead, listReadAnswers, type ReadMark } from '../../model/entry/read-mark';
+import { hasReadItem } from '../../model/entry/read-mark';
+import type { Recipient } from '../../model/lifecycle/audience';
 import type { ReceivedView } from '../../reading/view/entry-view';
-import { readMentionState, updateMentionState } from '../cache/mention-state';
+import { MENTION_STATE } from '../cache/mention-state';
 import { createUnsubscribedCache, findProjectCache, hasNarrowSubscription } from '../cache/project-cache';
-import { loadDoneMark } from '../cache/read-marks';
-import type { ProjectPaths } from '../project/project-directory';
-import { type Connection, readConnection, requireConnection } from '../state/connection-file';
+import { loadReadMark, type StoredReadMark } from '../cache/read-marks';
+import { readConnection } from '../state/connection-file';
+import { POSITIONS } from '../state/positions-file';
 import type { Catalog } from './catalog';
-
-/** Done is stored locally first, so the user shouldn't wait long for the hub. */
-const DONE_TIMEOUT_MS = 3_000;
 
 export interface UserForYou extends ForYou {
   /** The names that mention the user. */
@@ -24,8 +21,10 @@ export interface UserForYou extends ForYou {
 }
 
 interface UserForYouQuery extends Pick<ForYouQuery, 'limit' | 'listsProposals' | 'entrySequence'> {
-  /** Selects the replies and answers that are unread, or else all of them since a time. */
-  readonly after: ReadMark | Date;
+  /** Selects all replies and answers since a time, instead of the unread ones. */
+  readonly since?: Date | undefined;
+  /** Saves loading the machine's read mark again. */
+  readonly mark?: StoredReadMark | undefined;
   readonly isSelected?: ForYouQuery['isSelected'] | undefined;
 }
 
@@ -50,20 +49,20 @@ export async function refreshUnsubscribed({ reader, options: { env } }: Catalog)
   return reason && `Mentions and replies outside this project's subscription may be missing. ${reason}`;
 }
 
-function toQuery(
-  { after, isSelected = () => true, limit, listsProposals, entrySequence }: UserForYouQuery,
-  project: string,
-  done: (note: MentionId) => boolean,
-): ForYouQuery {
-  const common = { nowMs: Date.now(), isSelected, limit, project, listsProposals, entrySequence };
-  if (after instanceof Date)
-    return { ...common, replyRange: { afterSequence: 0, readSequences: [], since: after.toISOString() } };
-  return {
-    ...common,
-    replyRange: { afterSequence: after.upTo, readSequences: listReadAnswers(after), since: '' },
-    // The user may have chosen Done on another machine, which has its own read mark.
-    isRead: (entry, note) => !isAnswerUnread({ sequence: note.sequence, entry }, after) || done(note),
-  };
+/**
+ * Says what a machine's read mark adds to the user's positions. Until the user has looked at the feed here, the mark only
+ * says where the machine has joined, and a reply from before that may still be unread.
+ */
+export function describeMachine(mark: StoredReadMark | undefined): Pick<ForYouQuery, 'replyRange' | 'wasRead'> {
+  if (mark?.lookedAt !== undefined)
+    return {
+      replyRange: { afterSequence: mark.upTo, since: '' },
+      wasRead: (entry, item) => hasReadItem(item, entry, mark),
+    };
+
+  const [since = ''] = [getOldestMentionTime(Date.now()), mark?.upToTime].sort();
+  const opened = { upTo: 0, beyond: mark?.beyond ?? [] };
+  return { replyRange: { afterSequence: 0, since }, wasRead: (entry, item) => hasReadItem(item, entry, opened) };
 }
 
 /**
@@ -88,14 +87,34 @@ function combineEntries<Entry extends ReceivedView>(
   return [...entriesBySequence.values()].sort((a, b) => b.sequence - a.sequence);
 }
 
-/** Lists the mentions that the user had read while that still took them off "For you". */
-async function listReadBeforeDone(env: Env, connection: Connection, mentioned: readonly MentionedEntry[]) {
-  if (mentioned.length === 0) return [];
-  const mark = await loadDoneMark(env, connection);
-  const { writtenAt = '' } = mark;
-  return mentioned.flatMap(({ entry, mentions }) =>
-    mentions.filter((mention) => mention.at <= writtenAt && isMentionRead(mention, entry, mark)),
-  );
+type User = Omit<Recipient, 'projects'>;
+
+async function selectFromBoth(catalog: Catalog, user: User, query: ForYouQuery): Promise<ForYou> {
+  const cached = await catalog.selectForYou(user, query);
+  const fetched = await (await catalog.openUnsubscribed())?.selectForYou(user, query);
+  return {
+    mentioned: combine(cached?.mentioned, fetched?.mentioned, ({ mentions }) => mentions.at(-1)),
+    replied: combine(cached?.replied, fetched?.replied, ({ replies }) => replies.at(-1)),
+    answers: combine(cached?.answers, fetched?.answers, (answer) => answer),
+    flags: combineEntries(cached?.flags, fetched?.flags),
+    proposals: combineEntries(cached?.proposals, fetched?.proposals),
+  };
+}
+
+/** @returns undefined if the project has no user */
+export async function loadUser(catalog: Catalog, mark: StoredReadMark | undefined): Promise<User | undefined> {
+  const { env } = catalog.options;
+  const connection = await readConnection(catalog.reader, env);
+  if (connection === undefined || connection.client === '') return undefined;
+  const { names } = await MENTION_STATE.read(env, connection);
+  const user = { client: connection.client, names, positions: await POSITIONS.read(env, connection) };
+  if (mark === undefined || mark.hasPositions === true) return user;
+
+  const { carryOverReads } = await import('./upgrade/read-replies');
+  const replyRange = { afterSequence: 0, since: '' };
+  const query = { nowMs: Date.now(), replyRange, isSelected: () => true, listsRead: true, limit: Infinity };
+  const carried = await carryOverReads(catalog.reader, env, mark, await selectFromBoth(catalog, user, query));
+  return { ...user, positions: [...user.positions, ...carried] };
 }
 
 const NOTHING: UserForYou = { mentioned: [], replied: [], answers: [], flags: [], proposals: [], names: [] };
@@ -105,58 +124,16 @@ const NOTHING: UserForYou = { mentioned: [], replied: [], answers: [], flags: []
  * @throws HubError if the connection or the cache is unusable
  */
 export async function loadForYou(catalog: Catalog, query: UserForYouQuery): Promise<UserForYou> {
-  const { env } = catalog.options;
-  const connection = await readConnection(catalog.reader, env);
-  if (connection === undefined || connection.client === '') return NOTHING;
-  const { names, done: storedDone } = await readMentionState(env, connection);
-  const unsubscribed = await catalog.openUnsubscribed();
+  const { since, isSelected = () => true, limit, listsProposals, entrySequence } = query;
+  const mark = query.mark ?? (await loadReadMark(catalog.reader, catalog.options.env));
+  const user = await loadUser(catalog, mark);
+  if (user === undefined) return NOTHING;
 
-  let done = storedDone;
-  for (;;) {
-    const recipient = { client: connection.client, names, done };
-    const forYouQuery = toQuery(query, connection.project, (note) => isDone(note, recipient.done));
-    const cached = await catalog.selectForYou(recipient, forYouQuery);
-    const fetched = await unsubscribed?.selectForYou(recipient, forYouQuery);
-    const mentioned = combine(cached?.mentioned, fetched?.mentioned, ({ mentions }) => mentions.at(-1));
-
-    // Store these as done, so that the user's other machines learn of them, and select again to fill their places.
-    const readMentions = await listReadBeforeDone(env, connection, mentioned);
-    if (readMentions.length > 0) {
-      done = { mentions: [...done.mentions, ...readMentions] };
-      await updateMentionState(env, connection, { done }).catch(onHubError(() => undefined));
-      continue;
-    }
-
-    return {
-      mentioned,
-      replied: combine(cached?.replied, fetched?.replied, ({ replies }) => replies.at(-1)),
-      answers: combine(cached?.answers, fetched?.answers, (answer) => answer),
-      flags: combineEntries(cached?.flags, fetched?.flags),
-      proposals: combineEntries(cached?.proposals, fetched?.proposals),
-      names,
-    };
-  }
-}
-
-/**
- * Takes mentions off "For you", on all of the user's machines.
- * @returns why the hub doesn't know yet. The next session tells it.
- * @throws HubError if they couldn't be stored on this machine
- */
-export async function markMentionsDone(
-  paths: ProjectPaths,
-  env: Env,
-  mentions: readonly MentionId[],
-): Promise<HubError | undefined> {
-  const connection = await requireConnection(paths, env);
-  const { done } = await updateMentionState(env, connection, { done: { mentions } });
-  assertDone(mentions, done);
-
-  const { openProjectSession } = await import('../transport/address-failover');
-  const { withSession } = await import('../transport/hub-session');
-  const opening = openProjectSession({ paths, env }, connection, DONE_TIMEOUT_MS);
-  return withSession(opening, (session) => session.request({ kind: 'mentions_done', done }, 'mentions_done')).then(
-    () => undefined,
-    onHubError((error) => error),
-  );
+  const { project } = (await readConnection(catalog.reader, catalog.options.env)) ?? {};
+  const range = since && { replyRange: { afterSequence: 0, since: since.toISOString() }, listsRead: true };
+  const selection = { nowMs: Date.now(), isSelected, limit, project, listsProposals, entrySequence };
+  return {
+    ...(await selectFromBoth(catalog, user, { ...selection, ...describeMachine(mark), ...range })),
+    names: user.names,
+  };
 }

@@ -14,6 +14,7 @@ import { ENTRY_TYPES, entryKey } from '../../model/entry/entry';
 import { toEntryType, ENTRY_KINDS, type EntryKind } from '../../model/entry/entry-kind';
 import { mentionsUser } from '../../model/entry/mentions';
 import { isNoteBy, type Note } from '../../model/entry/notes';
+import { PositionList } from '../../model/entry/positions';
 import {
   ANONYMOUS_READER,
   type ArrivedEntry,
@@ -21,12 +22,8 @@ import {
   createUnseenTest,
   EVERYTHING_READ,
   type FeedReader,
-  getAnswerKey,
   getFeedSequence,
   hasReadPast,
-  isAnswerKeyAfter,
-  isAnswerUnread,
-  isMentionRead,
   isNews,
   isOwnShare,
   MAX_READ_KEYS,
@@ -34,19 +31,22 @@ import {
   type ReadMark,
 } from '../../model/entry/read-mark';
 import { toSafeName } from '../../model/entry/untrusted-text';
+import { isRead, listReadPositions } from '../../model/lifecycle/audience';
 import { getPersonName } from '../../model/protocol/roles';
 import { type EntryQuery, createEntryTest } from '../../reading/view/entry-query';
-import type { EntryView, ReceivedView } from '../../reading/view/entry-view';
-import { claimAnnouncements, getMentionStatePath } from '../cache/mention-state';
+import type { ReceivedView } from '../../reading/view/entry-view';
+import { claimAnnouncements, MENTION_STATE } from '../cache/mention-state';
 import { createUnsubscribedCache, findProjectCache, hasNarrowSubscription } from '../cache/project-cache';
-import { loadReadMark, updateReadMark } from '../cache/read-marks';
+import { getReadMarksPath, loadReadMark, updateReadMark } from '../cache/read-marks';
 import type { ProjectPaths } from '../project/project-directory';
 import { hasRuleFiles } from '../rules/has-rule-files';
-import { readConnection } from '../state/connection-file';
+import { type Connection, readConnection } from '../state/connection-file';
+import { POSITIONS } from '../state/positions-file';
 import type { Backlog, CacheSummary, Catalog, FlagAnswer, MentionedEntry, OpenFlag, RepliedEntry } from './catalog';
 import type { FeedQuery, Feed } from './feed';
-import { loadForYou, markMentionsDone, refreshUnsubscribed } from './for-you';
+import { describeMachine, loadForYou, loadUser, refreshUnsubscribed } from './for-you';
 import { KnownArrivals } from './known-arrivals';
+import { saveDonePositions, saveReadPositions } from './move-positions';
 
 export interface UserFeedQuery
   extends
@@ -74,7 +74,6 @@ export interface UserFeed extends Feed {
   readonly hasMention: (entry: ReceivedView) => boolean;
   /** Says why mentions and replies may be missing. */
   readonly forYouWarning: string | undefined;
-  readonly readMark: ReadMark;
   /** The answers to the user's own flags. */
   readonly answers: readonly FlagAnswer[];
   /** The entries with replies for the user. */
@@ -168,7 +167,8 @@ export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Prom
   const matchesFilter = createEntryTest({ project, kind, includesDormant: true }, catalog.project);
   const forYouWarning = await refreshUnsubscribed(catalog);
   const { mentioned, replied, answers, flags, proposals, names } = await loadForYou(catalog, {
-    after: since ?? readMark,
+    since,
+    mark: storedReadMark,
     isSelected: matchesFilter,
     limit: MAX_FOR_YOU_ENTRIES + 1,
     listsProposals: query.listsProposals,
@@ -176,7 +176,7 @@ export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Prom
   const hasMention = (entry: ReceivedView): boolean => {
     if (since !== undefined) return mentionsUser(entry.content, names);
     const { mentions = [] } = mentioned.find((other) => other.entry.sequence === entry.sequence) ?? {};
-    return mentions.some((mention) => mention.note === undefined && !isMentionRead(mention, entry, readMark));
+    return mentions.some((mention) => mention.note === undefined && mention.isRead !== true);
   };
 
   return {
@@ -184,7 +184,6 @@ export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Prom
     mentioned: since === undefined ? mentioned.slice(0, MAX_FOR_YOU_ENTRIES) : [],
     hasMoreMentions: since === undefined && mentioned.length > MAX_FOR_YOU_ENTRIES,
     hasMention,
-    readMark,
     forYouWarning,
     isUnread,
     answers,
@@ -218,7 +217,8 @@ export async function loadLatestEntries(
 }
 
 interface UnreadReplies {
-  readonly entry: EntryView;
+  /** As the hub has it. */
+  readonly entry: ReceivedView;
   /** Oldest first, and never empty. */
   readonly replies: readonly Note[];
 }
@@ -228,17 +228,18 @@ interface UnreadReplies {
  * that aren't for the user, because an objection matters to whoever accepts the entry.
  */
 export async function findUnreadReplies(catalog: Catalog, id: string): Promise<UnreadReplies | undefined> {
-  const connection = await readConnection(catalog.reader, catalog.options.env);
-  const mark = connection && (await loadReadMark(catalog.reader, catalog.options.env));
-  if (connection === undefined || mark === undefined) return undefined;
-  const findEntry = await catalog.loadReferenced([{ id }], catalog.project);
-  const entry = findEntry({ id });
-  if (entry === undefined) return undefined;
+  const mark = await loadReadMark(catalog.reader, catalog.options.env);
+  const user = mark && (await loadUser(catalog, mark));
+  const history = user && (await catalog.history({ origin: catalog.project, id }));
+  if (user === undefined || history === undefined) return undefined;
 
+  const { entry, versions } = history;
+  const progress = new PositionList(user.positions).find(versions.map(entryKey));
+  const { wasRead } = describeMachine(mark);
   const conversation = await catalog.loadConversation(entry, Infinity);
-  const place = { kind: entry.kind, origin: catalog.project };
   const replies = conversation.replies.notes.filter(
-    (reply) => !isNoteBy(reply, connection.client) && isAnswerUnread({ ...reply, entry: place }, mark),
+    (reply) =>
+      !isNoteBy(reply, user.client) && !isRead(reply, progress, Date.now()) && wasRead?.(entry, reply) !== true,
   );
   return replies.length === 0 ? undefined : { entry, replies };
 }
@@ -256,27 +257,14 @@ export async function markAsRead(
   );
 }
 
-/** Marks answers to the user's flags, or replies, as read. */
-export async function markAnswersRead(
-  readerProject: ProjectPaths,
-  env: Env,
-  answers: readonly Pick<FlagAnswer, 'sequence'>[],
-): Promise<void> {
-  if (answers.length === 0) return;
-  await updateReadMark(readerProject, env, (readMark) =>
-    mergeReadMarks(readMark, { beyond: answers.filter(({ sequence }) => sequence > readMark.upTo).map(getAnswerKey) }),
-  );
-}
-
 /**
  * Marks the mentions, answers and replies for the user on one entry as read.
  * @param sequence that of the entry's newest version
  */
 export async function markNotesRead(catalog: Catalog, sequence: number): Promise<void> {
   const { reader: readerProject, options } = catalog;
-  const readMark = (await loadReadMark(readerProject, options.env)) ?? EVERYTHING_READ;
   const isSelected = (entry: ReceivedView): boolean => entry.sequence === sequence;
-  const forYou = await loadForYou(catalog, { after: readMark, isSelected, entrySequence: sequence, limit: 1 });
+  const forYou = await loadForYou(catalog, { isSelected, entrySequence: sequence, limit: 1 });
   await markForYouRead(readerProject, options.env, forYou);
 }
 
@@ -286,14 +274,14 @@ export async function markForYouRead(
   env: Env,
   forYou: Pick<ForYou, 'mentioned' | 'replied' | 'answers'>,
 ): Promise<void> {
-  const notes: Pick<Note, 'sequence'>[] = [...forYou.answers, ...forYou.replied.flatMap(({ replies }) => replies)];
-  const entries: ReceivedView[] = [];
-  for (const { entry, mentions } of forYou.mentioned) {
-    notes.push(...mentions.filter(({ note }) => note !== undefined));
-    if (mentions.some(({ note }) => note === undefined)) entries.push(entry);
-  }
-  if (entries.length > 0) await markAsRead(readerProject, env, entries);
-  await markAnswersRead(readerProject, env, notes);
+  const asking = forYou.mentioned.filter(({ mentions }) => mentions.some(({ note }) => note === undefined));
+  if (asking.length > 0)
+    await markAsRead(
+      readerProject,
+      env,
+      asking.map(({ entry }) => entry),
+    );
+  await saveReadPositions(readerProject, env, listReadPositions(forYou));
 }
 
 /** Beyond this many keys, a read mark is compacted, which leaves room for the entries that the user opens later. */
@@ -308,7 +296,8 @@ const SCAN_STEP_SIZE = 500;
 export async function markManyAsRead(catalog: Catalog, entries: readonly ArrivedEntry[]): Promise<void> {
   const readerProject = catalog.reader;
   const { env } = catalog.options;
-  const { upTo: afterSequence, beyond } = (await loadReadMark(readerProject, env)) ?? EVERYTHING_READ;
+  const storedMark = await loadReadMark(readerProject, env);
+  const { upTo: afterSequence, beyond } = storedMark ?? EVERYTHING_READ;
   const keys = entries.map(entryKey);
   if (beyond.length + keys.length <= MAX_UNCOMPACTED_KEYS) return markAsRead(readerProject, env, entries);
 
@@ -317,10 +306,9 @@ export async function markManyAsRead(catalog: Catalog, entries: readonly Arrived
   const reader = await loadFeedReader(catalog);
   const range = { afterSequence, upToSequence, limit: Infinity, stepSize: SCAN_STEP_SIZE };
   const unread = await catalog.scanFeed({ ...range, isSelected: createUnreadTest(newReadMark, reader) });
-  const { mentioned, replied, answers } = await loadForYou(catalog, { after: newReadMark, limit: Infinity });
-  const unreadMentions = mentioned.flatMap(({ entry, mentions }) =>
-    mentions.filter((mention) => !isMentionRead(mention, entry, newReadMark)),
-  );
+  const mark = storedMark && { ...storedMark, ...newReadMark };
+  const { mentioned, replied, answers } = await loadForYou(catalog, { mark, limit: Infinity });
+  const unreadMentions = mentioned.flatMap(({ mentions }) => mentions.filter((mention) => mention.isRead !== true));
 
   const oldestReplies = replied.flatMap(({ replies }) => replies.slice(0, 1));
   const oldestUnread = [...unread.entries.slice(-1), ...unreadMentions, ...answers.slice(-1), ...oldestReplies];
@@ -343,13 +331,12 @@ async function createLaterKeyTest(
 ): Promise<(key: string) => boolean> {
   const cache = await findProjectCache(readerProject, env, () => undefined);
   const entryKeys = new Set(await cache?.entries.read((sql) => selectKeysAfter(sql, sequence)));
-  if (cache === undefined || !hasNarrowSubscription(cache.connection))
-    return (key) => entryKeys.has(key) || isAnswerKeyAfter(key, sequence);
+  if (cache === undefined || !hasNarrowSubscription(cache.connection)) return (key) => entryKeys.has(key);
 
   // Other projects trust this one's position only for what it subscribes to, but "For you" comes from outside that too.
   const unsubscribed = createUnsubscribedCache(env, cache.connection).entries;
   for (const key of (await unsubscribed.read((sql) => selectKeysAfter(sql, 0))) ?? []) entryKeys.add(key);
-  return (key) => entryKeys.has(key) || isAnswerKeyAfter(key, 0);
+  return (key) => entryKeys.has(key);
 }
 
 /** Marks the version with a sequence number as read. A local entry's file doesn't have the ID of its newest version. */
@@ -397,4 +384,13 @@ const FLAG_ANSWERS: Readonly<Record<FlagAnswer['answer'], string>> = {
 export const describeFlagAnswer = ({ flag, answer, client }: Pick<FlagAnswer, 'flag' | 'answer' | 'client'>): string =>
   `You marked it as ${flag}, and ${toSafeName(getPersonName(client)) || 'another user'} ${FLAG_ANSWERS[answer]}.`;
 
-export { claimAnnouncements, getMentionStatePath, KnownArrivals, loadForYou, markMentionsDone, refreshUnsubscribed };
+/** Lists the files that change when the user reads something or chooses Done, here or elsewhere. */
+export const listReadStateFiles = (env: Env, connection: Connection): string[] => [
+  getReadMarksPath(env, connection.hub_id),
+  POSITIONS.getPath(env, connection),
+  MENTION_STATE.getPath(env, connection),
+];
+
+export { describeLostNotes, listLostNotes } from '../state/kept-notes';
+export { loadShownMentions, type ShownMentions, splitMentions } from './shown-mentions';
+export { claimAnnouncements, KnownArrivals, loadForYou, refreshUnsubscribed, saveDonePositions, saveReadPositions };

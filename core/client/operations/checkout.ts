@@ -529,7 +529,7 @@ export class Checkout {
   }
 
   /** Sets or clears any project's flag, and then receives it, so that it shows at once. */
-  async flag(entry: EntryName, flag: FlagChange, reason = ''): Promise<void> {
+  async flag(entry: EntryName & Pick<EntryView, 'first_id'>, flag: FlagChange, reason = ''): Promise<void> {
     const { flagEntry } = await import('./flag-and-retract');
     await flagEntry(this.paths.root, entry, flag, reason, this.loaded.options);
     await this.receive(REQUEST_TIMEOUT_MS);

@@ -9,7 +9,7 @@ import { HubError, onHubError } from '../../base/errors';
 import { MAX_REASON_LENGTH, REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { withLock } from '../../machine/files/file-lock';
 import type { Env } from '../../machine/files/platform';
-import type { EntryName, FlagChange } from '../../model/entry/entry';
+import { entryKey, type EntryName, type FlagChange, normalizeContent } from '../../model/entry/entry';
 import type { MarkRequest } from '../../model/protocol/requests';
 import type { MarkReport } from '../../model/protocol/responses';
 import { checkReason } from '../../model/protocol/secret-scanner';
@@ -23,6 +23,7 @@ import { type HubFolder, ensureHubFolder } from '../state/hub-folder';
 import { openProjectSession } from '../transport/address-failover';
 import { withSession } from '../transport/hub-session';
 import { describeQuotingEntries, findQuotingEntries } from './find-quoting-entries';
+import { sendNote } from './send-note';
 
 interface MarkOptions {
   readonly env: Env;
@@ -44,7 +45,7 @@ async function sendMark(projectDir: string, request: MarkRequest, options: MarkO
  */
 export async function flagEntry(
   projectDir: string,
-  { origin, type, id }: EntryName,
+  { origin, type, id, first_id: firstId = id }: EntryName & { readonly first_id?: string | undefined },
   flag: FlagChange,
   reason: string,
   options: MarkOptions,
@@ -60,7 +61,12 @@ export async function flagEntry(
   // Readers see the newest version, but the file may still have the first version's ID.
   const versions = origin === project ? (await readVersions(ensureHubFolder(paths, options.env))).get(id) : undefined;
   const newestVersion = versions?.findLast(({ sequence, redacted }) => sequence !== undefined && redacted !== true);
-  await sendMark(projectDir, { mark: flag, reason, of: { origin, type, id: newestVersion?.id ?? id } }, options);
+  const version = { origin, type, id: newestVersion?.id ?? id };
+  const firstKey = entryKey({ origin, id: firstId });
+  const note = { kind: flag, entry: entryKey(version), firstKey, text: normalizeContent(reason) };
+  await sendNote({ ...options, paths }, note, (session, note_id) =>
+    session.mark({ mark: flag, reason, of: version, note_id }),
+  );
 }
 
 function mergeReports(first: MarkReport, second: MarkReport): MarkReport {

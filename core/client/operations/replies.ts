@@ -5,25 +5,21 @@
 
 import { HubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
+import { entryKey } from '../../model/entry/entry';
 import { parseReplyText } from '../../model/protocol/reply-text';
 import { type EntryView, getFirstVersionName } from '../../reading/view/entry-view';
 import { requireConnection } from '../state/connection-file';
+import { toErased, updateKeptNotes } from '../state/kept-notes';
 import { openProjectSession } from '../transport/address-failover';
-import { type HubSession, withSession } from '../transport/hub-session';
+import { withSession } from '../transport/hub-session';
 import type { LoadedProject } from './loaded-project';
+import { sendNote } from './send-note';
 
 export interface SentReply {
   /** The reply's number. */
   readonly sequence: number;
-  /** Whether the entry's last note was this reply already, so that nothing was added. */
+  /** Whether the hub had this reply already, so that nothing was added. */
   readonly isRepeated: boolean;
-}
-
-async function request<T>({ paths, options }: LoadedProject, send: (session: HubSession) => Promise<T>): Promise<T> {
-  const { env, signal } = options;
-  const connection = await requireConnection(paths, env);
-  const session = openProjectSession({ paths, env }, connection, REQUEST_TIMEOUT_MS, signal);
-  return withSession(session, send);
 }
 
 /** Replies to an entry's newest shared version, in Markdown. */
@@ -34,12 +30,19 @@ export async function sendReply(loaded: LoadedProject, entry: EntryView, input: 
   if (history === undefined) throw new HubError('bad_data', "This entry isn't on the hub, so it takes no replies.");
 
   const { origin, type, id } = history.newest;
-  const { sequence, repeated } = await request(loaded, (session) =>
-    session.reply({ origin, type, id }, text, 'markdown'),
+  const firstKey = entryKey(history.versions[0]);
+  const note = { kind: 'reply', entry: entryKey({ origin, id }), firstKey, text } as const;
+  const { sequence, repeated } = await sendNote({ ...loaded.options, paths: loaded.paths }, note, (session, noteId) =>
+    session.reply({ origin, type, id }, text, 'markdown', noteId),
   );
   return { sequence, isRepeated: repeated === true };
 }
 
-export async function eraseOwnNote(loaded: LoadedProject, sequence: number): Promise<void> {
-  await request(loaded, (session) => session.eraseNote(sequence));
+export async function eraseOwnNote({ paths, options }: LoadedProject, sequence: number): Promise<void> {
+  const { env, signal } = options;
+  const connection = await requireConnection(paths, env);
+  const opening = openProjectSession({ paths, env }, connection, REQUEST_TIMEOUT_MS, signal);
+  const { note_id } = await withSession(opening, (session) => session.eraseNote(sequence));
+  // The sync that follows does this too, but the hub may be lost before that.
+  await updateKeptNotes(env, connection, (note) => (note.id === note_id ? toErased(note) : note));
 }

@@ -174,7 +174,7 @@ export class HubSession {
   onMirrorLabels: ((changes: MirrorLabels) => Promise<void>) | undefined;
   /** Called like `onMirrorLabels`, when the hub starts to offer guides. */
   onGuides: ((machine: string) => Promise<void>) | undefined;
-  /** Called like `onMirrorLabels`, when the user is done with a mention, or another user takes their first name. */
+  /** Called like `onMirrorLabels`, when the user's positions move, or another user takes their first name. */
   onMentionState: ((state: MentionState) => Promise<void>) | undefined;
   private receivedHello: Hello | undefined;
   private onHello: (hello: Hello) => void = () => undefined;
@@ -388,12 +388,8 @@ export class HubSession {
     return this.request({ kind: 'mark', ...body }, 'marked');
   }
 
-  reply(
-    to: EntryName,
-    text: string,
-    format?: ReplyFormat,
-  ): Promise<{ readonly sequence: number; readonly repeated?: boolean | undefined }> {
-    return this.request({ kind: 'reply', to, text, format }, 'replied');
+  reply(to: EntryName, text: string, format?: ReplyFormat, note_id?: string): Promise<ResponseOf<'replied'>> {
+    return this.request({ kind: 'reply', to, text, format, note_id }, 'replied');
   }
 
   eraseNote(sequence: number): Promise<MarkReport> {

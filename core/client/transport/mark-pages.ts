@@ -13,7 +13,7 @@ export const selectOnlyMarks = (project: string) => ({
 });
 
 /** Yields each mark with the ID of its line. */
-export async function* readAllMarks(
+async function* readAllMarks(
   session: Pick<HubSession, 'syncPage'>,
   project: string,
 ): AsyncGenerator<Mark & { readonly id: string }> {

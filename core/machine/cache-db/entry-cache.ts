@@ -266,11 +266,11 @@ function restateErasedNotes(sql: Sqlite, erasure: SequencedMark): void {
   for (const [index, { id, was }] of notes.entries()) {
     const sequence = sequences[index];
     if (was === undefined || sequence === undefined) continue;
-    const { kind, version, client, at } = was;
+    const { kind, version, client, at, resent } = was;
     // A later note decides the flag, even if `flag_positions` has no row for it.
     if (selectNotes(sql, origin, [version]).some((note) => note.sequence > sequence)) continue;
     const restates = { sequence, at };
-    applyMark(sql, { id, sequence, kind, origin, type, ids: [version], client, at, reason: '', restates });
+    applyMark(sql, { id, sequence, kind, origin, type, ids: [version], client, at, reason: '', restates, resent });
   }
 }
 
@@ -282,7 +282,8 @@ function applyMark(sql: Sqlite, sequencedMark: SequencedMark): void {
   for (const id of ids) {
     // Another flag or answer may have arrived while the hub was erasing the note.
     if (restates !== undefined && hasMarkAfter(sql, origin, id, restates.sequence)) continue;
-    if (changesFlag(kind)) saveMarkPosition(sql, origin, id, { ...sequencedMark, ...restates });
+    if (changesFlag(kind) && replacesFlag(sequencedMark))
+      saveMarkPosition(sql, origin, id, { ...sequencedMark, ...restates });
     if (replacesFlag(sequencedMark)) sql.run('delete from flags where origin = ? and id = ?', origin, id);
     if (flag !== undefined) sql.run('insert into flags values (?, ?, ?)', origin, id, JSON.stringify(flag));
     if (kind === 'redacted' || kind === 'hidden') removeEntry(sql, origin, id);

@@ -163,7 +163,10 @@ export class EntryReader {
 
     return entries.map(({ file, share }, index) => {
       const name = { origin, id: file.id };
-      const sharedVersions = versionsByKey.get(entryKey({ origin, id: firstVersions[index]?.id ?? '' }));
+      const first = { origin, id: firstVersions[index]?.id ?? '' };
+      const mayHaveHiddenFirst = (numberedVersions[index]?.length ?? 0) > 1;
+      const sharedVersions =
+        versionsByKey.get(entryKey(first)) ?? (mayHaveHiddenFirst ? this.shared.findVersions(first) : undefined);
       const shared = sharedVersions && this.shared.lifecycles.describe(sharedVersions);
       const newestId = numberedVersions[index]?.at(-1)?.id ?? '';
       return buildEntryView({

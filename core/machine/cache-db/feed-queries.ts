@@ -7,7 +7,7 @@
 import { entryKey, type EntryType, type StoredEntry } from '../../model/entry/entry';
 import type { Sqlite } from '../database/sqlite';
 import { BACKLOG_CONDITION } from './feed-conditions';
-import { CLAIM_CONDITION, fromIndex } from './partial-indexes';
+import { CLAIM_CONDITION, fromIndex, HEIRS_QUERY } from './partial-indexes';
 import { type CachedEntry, CACHED_ENTRY_COLUMNS, selectRows, selectSequences, toCachedEntry } from './queries';
 import { parseStoredEntry } from './stored-line';
 
@@ -105,6 +105,13 @@ export function selectProposedSequences(sql: Sqlite, origin: string, limit: numb
 /** Selects the last entry up to a sequence number. */
 export function selectEntryUpTo(sql: Sqlite, sequence: number): StoredEntry | undefined {
   const [row] = sql.all('select line from entries where sequence <= ? order by sequence desc limit 1', sequence);
+  return row && parseStoredEntry(row['line']);
+}
+
+/** Selects the version with a number, or the one that has taken over that number from a hidden first version. */
+export function selectNumberedVersion(sql: Sqlite, number: number): StoredEntry | undefined {
+  const query = `select line from entries where sequence in (select ? union all ${HEIRS_QUERY}) order by sequence limit 1`;
+  const [row] = sql.all(query, number, number);
   return row && parseStoredEntry(row['line']);
 }
 

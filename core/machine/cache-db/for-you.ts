@@ -1,10 +1,14 @@
-/** Decides what is "For you". A client runs this on its cache, and the hub on its index, so that they agree. */
+/**
+ * Gathers the facts for `audience.ts`, and lists what is "For you". A client runs this on its cache, and the hub on its
+ * index, so that they agree.
+ */
 
-import { getOldestMentionTime, isDone } from '../../model/entry/done-mentions';
-import { getPersonName } from '../../model/entry/entry';
-import { type EntryNotes, isNoteBy, keepNewestNotes, type Note } from '../../model/entry/notes';
+import { getOldestMentionTime } from '../../model/entry/done-mentions';
+import { entryKey, getPersonName } from '../../model/entry/entry';
+import { type EntryNotes, isNoteBy, keepNewestNotes, type Note, sortNotes } from '../../model/entry/notes';
+import { covers, PositionList, type Progress } from '../../model/entry/positions';
 import { isWrittenBy } from '../../model/entry/read-mark';
-import { findTextMention, isMentionOpen, type Mention, type Recipient } from '../../model/lifecycle/audience';
+import { findTextMention, isMentionOpen, isRead, type Mention, type Recipient } from '../../model/lifecycle/audience';
 import type { VersionName, Versions } from '../../model/lifecycle/lifecycle';
 import type { FlaggedView, ReceivedView } from '../../reading/view/entry-view';
 import type { Sqlite } from '../database/sqlite';
@@ -37,7 +41,7 @@ export type OpenFlag = FlaggedView & EntryNotes;
 export interface ForYou {
   /** The mentions that wait for the user, whether or not they were read. */
   readonly mentioned: readonly MentionedEntry[];
-  /** A reply that mentions the user is in both lists. */
+  /** The unread replies. One that mentions the user is in both lists. */
   readonly replied: readonly RepliedEntry[];
   /** What other users did about the user's flags. */
   readonly answers: readonly FlagAnswer[];
@@ -61,8 +65,10 @@ export interface ForYouQuery {
   readonly isSelected: (entry: ReceivedView) => boolean;
   /** Looks for mentions and replies only on the entry that has this version, without loading any other. */
   readonly entrySequence?: number | undefined;
-  /** Leaves out replies and answers. */
-  readonly isRead?: ((entry: ReceivedView, note: Pick<Note, 'sequence' | 'at'>) => boolean) | undefined;
+  /** Says what the user has read on this machine, besides what their positions cover. */
+  readonly wasRead?: ((entry: ReceivedView, item: Pick<Mention, 'sequence' | 'versionIds'>) => boolean) | undefined;
+  /** Also lists the replies and answers that were read. */
+  readonly listsRead?: boolean | undefined;
   /** Also lists the mentions that the user has answered or is done with. */
   readonly listsClosed?: boolean | undefined;
   /** The maximum number of entries with mentions, and of those with replies. */
@@ -105,6 +111,7 @@ function selectProposalCandidates(sql: Sqlite, { project, listsProposals }: ForY
 class ForYouScan {
   private readonly replyQueries: ReplyQueries;
   private readonly oldestTime: string;
+  private readonly positions: PositionList;
 
   constructor(
     private readonly sql: Sqlite,
@@ -114,23 +121,26 @@ class ForYouScan {
   ) {
     this.replyQueries = new ReplyQueries(sql, entries.shared);
     this.oldestTime = getOldestMentionTime(query.nowMs);
+    this.positions = new PositionList(recipient.positions);
   }
 
   listMentioned(): MentionedEntry[] {
     const { recipient, query } = this;
-    const places = selectMentions(this.sql, recipient.names, this.oldestTime).filter(
-      (place) => query.listsClosed === true || !isDone(place, recipient.done),
-    );
+    const places = selectMentions(this.sql, recipient.names, this.oldestTime);
     // Grouping them by entry would load every entry, also those beyond the limit.
     const names = new Map(places.map(({ sequence, name }) => [sequence, name]));
-    const candidates = places.map(({ origin, versionId }) => ({ origin, id: versionId }));
+    const candidates = places
+      .map((place) => ({ ...place, id: place.versionId }))
+      .filter((place) => query.listsClosed === true || !covers(this.findVersionProgress(place).done, place));
 
     const mentioned: MentionedEntry[] = [];
     for (const versions of this.scanEntries(candidates)) {
       if (mentioned.length === query.limit) break;
       const mentions = this.listMentions(versions, names);
       const entry = mentions.length === 0 ? undefined : this.describeIfSelected(versions);
-      if (entry !== undefined) mentioned.push({ entry, mentions });
+      if (entry === undefined) continue;
+      const isUnread = this.createUnreadTest(entry);
+      mentioned.push({ entry, mentions: mentions.map((mention) => ({ ...mention, isRead: !isUnread(mention) })) });
     }
     return mentioned;
   }
@@ -139,7 +149,9 @@ class ForYouScan {
     const { sql, recipient, query } = this;
     if (!hasRepliesAfter(sql, query.replyRange.afterSequence)) return [];
     const mentioning = new Set(selectMentions(sql, recipient.names, '').map(({ sequence }) => sequence));
-    const candidates = this.replyQueries.scanCandidates(recipient, query.replyRange, mentioning);
+    const candidates = this.replyQueries
+      .scanCandidates(recipient, query.replyRange, mentioning)
+      .filter((last) => query.listsRead === true || !covers(this.findVersionProgress(last).read, last));
 
     const replied: RepliedEntry[] = [];
     for (const versions of this.scanEntries(candidates)) {
@@ -147,18 +159,18 @@ class ForYouScan {
       const replies = this.replyQueries.listFor(versions, recipient, query.replyRange, mentioning);
       const entry = replies.length === 0 ? undefined : this.describeIfSelected(versions);
       if (entry === undefined) continue;
-      const unreadReplies = replies.filter((reply) => query.isRead?.(entry, reply) !== true);
+      const unreadReplies = query.listsRead === true ? replies : replies.filter(this.createUnreadTest(entry));
       if (unreadReplies.length > 0) replied.push({ entry, replies: unreadReplies });
     }
     return replied;
   }
 
   listAnswers(): FlagAnswer[] {
-    const { isSelected, isRead, replyRange } = this.query;
+    const { isSelected, listsRead, replyRange } = this.query;
     return this.entries
       .listFlagAnswers(this.recipient.client)
       .filter((answer) => answer.at >= replyRange.since && isSelected(answer.entry))
-      .filter((answer) => isRead?.(answer.entry, answer) !== true);
+      .filter((answer) => listsRead === true || this.createUnreadTest(answer.entry)(answer));
   }
 
   listFlags(): OpenFlag[] {
@@ -178,6 +190,23 @@ class ForYouScan {
         ({ stage, news, author = '' }) => stage === 'proposed' && news !== undefined && getPersonName(author) !== user,
       )
       .sort((a, b) => b.sequence - a.sequence);
+  }
+
+  /** Finds what is stored under one version, which saves loading most entries that have nothing new. */
+  private findVersionProgress(version: VersionName): Progress {
+    return this.positions.find([entryKey(version)]);
+  }
+
+  private findProgress(versions: Versions | undefined): Progress {
+    if (versions === undefined || this.positions.size === 0) return {};
+    const [{ origin }] = versions;
+    return this.positions.find(this.entries.shared.listIds(versions).map((id) => entryKey({ origin, id })));
+  }
+
+  private createUnreadTest(entry: ReceivedView): (item: Mention | Note | FlagAnswer) => boolean {
+    const { nowMs, wasRead } = this.query;
+    const progress = this.findProgress(this.entries.shared.findVersions(entry));
+    return (item) => !isRead(item, progress, nowMs) && wasRead?.(entry, item) !== true;
   }
 
   /** Yields the entry that the query names, or else each candidate's entry once. Loads an entry only when it is needed. */
@@ -213,17 +242,15 @@ class ForYouScan {
     const replies = this.replyQueries.listAt(versions, (sequence) => names.has(sequence));
     for (const note of [...flagNotes, ...replies]) {
       const name = names.get(note.sequence);
-      if (name !== undefined) mentions.push({ sequence: note.sequence, at: note.at, name, client: note.client, note });
+      const { sequence, at, isResent, client } = note;
+      if (name !== undefined) mentions.push({ sequence, at, ...(isResent && { isResent }), name, client, note });
     }
 
-    const lastNoteSequence = Math.max(
-      flagNotes.findLast((note) => isNoteBy(note, recipient.client))?.sequence ?? 0,
-      this.replyQueries.findLastBy(versions, recipient.client),
-    );
-    return mentions
-      .filter((mention) => !isNoteBy(mention, recipient.client))
-      .filter((mention) => this.query.listsClosed === true || isMentionOpen(mention, lastNoteSequence, recipient))
-      .sort((a, b) => a.sequence - b.sequence);
+    const fromOthers = sortNotes(mentions).filter((mention) => !isNoteBy(mention, recipient.client));
+    if (this.query.listsClosed === true || fromOthers.length === 0) return fromOthers;
+    const lastOwnNote = this.replyQueries.listWrittenBy(versions, recipient.client).slice(-1);
+    const progress = this.findProgress(versions);
+    return fromOthers.filter((mention) => isMentionOpen(mention, lastOwnNote, progress));
   }
 }
 

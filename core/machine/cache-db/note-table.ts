@@ -25,9 +25,9 @@ export interface CachedNote extends StoredNote {
 export const NOTES_ORIGIN = '';
 
 export function insertNotes(sql: Sqlite, notes: readonly CachedNote[]): void {
-  for (const { sequence, id, origin, versionId, type, kind, client, at, text } of notes) {
+  for (const { sequence, id, origin, versionId, type, kind, client, at, text, isResent } of notes) {
     const values = [sequence, id, origin, versionId, type, kind, client, getPersonName(client), at, text];
-    sql.run('insert or replace into notes values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)', ...values);
+    sql.run('insert or replace into notes values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)', ...values, isResent ? 1 : null);
     // An erasure replaces the row, which fires no trigger.
     deleteMentions(sql, sequence);
     insertMentions(sql, { sequence, origin, versionId, at }, text);
@@ -58,7 +58,9 @@ function applyErasure(sql: Sqlite, { origin, type, at, notes = [], sequences = [
     if (sequence === undefined) continue;
     // The current flag has a copy of the note's text, even if `notes` lacks the note.
     eraseFlagReason(sql, origin, sequence);
-    if (was !== undefined) insertNotes(sql, [{ ...was, sequence, id, origin, versionId: was.version, type, text: '' }]);
+    if (was === undefined) continue;
+    const note = { ...was, sequence, id, origin, versionId: was.version, type, text: '' };
+    insertNotes(sql, [{ ...note, isResent: was.resent && true }]);
   }
   const noteIds = notes.map(({ id }) => id);
   deleteReplies(sql, noteIds);
@@ -72,8 +74,10 @@ export function applyToNotes(sql: Sqlite, mark: SequencedMark): void {
   if (notes !== undefined) applyErasure(sql, mark);
   else if (kind === 'redacted') deleteVersionNotes(sql, origin, ids);
   else if (kind === 'reply') storeReply(sql, mark, versionId);
-  else if (changesFlag(kind) && restates === undefined)
-    insertNotes(sql, [{ sequence, id, origin, versionId, type, kind, client, at, text: getNoteText(mark) }]);
+  else if (changesFlag(kind) && restates === undefined) {
+    const note = { sequence, id, origin, versionId, type, kind, client, at, text: getNoteText(mark) };
+    insertNotes(sql, [{ ...note, isResent: mark.resent && true }]);
+  }
 }
 
 const toCachedNote = (row: SqlRow): CachedNote => ({
@@ -86,6 +90,7 @@ const toCachedNote = (row: SqlRow): CachedNote => ({
   client: String(row['client']),
   at: String(row['at']),
   text: String(row['text']),
+  ...(row['is_resent'] === 1 && { isResent: true }),
 });
 
 /** Selects the notes on some versions of a project, oldest first. */

@@ -16,6 +16,7 @@ const INDEXES = {
   drafted: { columns: 'origin', condition: `instr(line, '"draft":')` },
   proposed: { columns: 'origin', condition: `standing = 'proposed'` },
   claims: { columns: 'sequence', condition: CLAIM_CONDITION },
+  heirs: { columns: 'sequence', condition: `supersedes is not null and instr(line, '"first":{')` },
 } as const;
 
 type PartialIndex = keyof typeof INDEXES;
@@ -30,3 +31,6 @@ export const PARTIAL_INDEX_STATEMENTS = Object.entries(INDEXES)
 /** Builds the `from` and `where` clauses for the versions in an index. */
 export const fromIndex = (name: PartialIndex): string =>
   `from entries indexed by ${name} where ${INDEXES[name].condition}`;
+
+/** Selects the positions of the versions that have a number from their entry's hidden first version. */
+export const HEIRS_QUERY = `select sequence ${fromIndex('heirs')} and json_extract(line, '$.first.sequence') = ?`;

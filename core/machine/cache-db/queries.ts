@@ -24,6 +24,7 @@ import { splitWords } from '../../reading/search/words';
 import type { SqlRow, Sqlite, SqlValue } from '../database/sqlite';
 import { lookUpAlternatives } from './alternative-terms';
 import { joinWithOr, buildMatchExpression, lookUpTerms, quoteTerm, type TermLookup } from './full-text-index';
+import { HEIRS_QUERY } from './partial-indexes';
 import { REPLACING_CONDITION } from './schema';
 import { parseStoredEntry } from './stored-line';
 
@@ -225,7 +226,9 @@ export function selectEntriesByReference(sql: Sqlite, view: CacheView, reference
 
   // A negative start makes `substr` count from the end of the ID.
   if (id.startsWith('*')) return selectById('substr(id, ?) = ?', 1 - id.length, id.slice(1));
-  const numberMatches = /^\d{1,15}$/.test(id) ? selectWhere('sequence = ?', Number(id)) : [];
+  const numberMatches = /^\d{1,15}$/.test(id)
+    ? selectWhere(`sequence in (select ? union all ${HEIRS_QUERY})`, Number(id), Number(id))
+    : [];
   if (numberMatches.length > 0) return numberMatches;
   const exactMatches = selectWhere('id = ?', id);
   if (exactMatches.length > 0) return exactMatches;

@@ -1,8 +1,8 @@
 /** Reads replies from the cache: those on an entry, and those that a user is told of. */
 
 import { getPersonName, type ReplyFormat, REPOSITORY_CLIENT_PREFIX } from '../../model/entry/entry';
-import { type EntryNotes, isNoteBy, type Note } from '../../model/entry/notes';
-import { isReplyFor, type Recipient } from '../../model/lifecycle/audience';
+import { type EntryNotes, isNoteBy, type Note, type Place, sortNotes } from '../../model/entry/notes';
+import { isReplyFor, type Recipient, type WrittenNote } from '../../model/lifecycle/audience';
 import type { VersionName, Versions } from '../../model/lifecycle/lifecycle';
 import type { NewerReplies } from '../../reading/search/rank';
 import type { Sqlite, SqlValue } from '../database/sqlite';
@@ -13,23 +13,29 @@ import type { CachedVersions } from './version-source';
 /** Selects replies by their position in the log, or by their time. */
 export interface ReplyRange {
   readonly afterSequence: number;
-  /** The replies after that position that the user has read. */
-  readonly readSequences: readonly number[];
   /** In UTC with milliseconds, like the hub's times. Empty for any time. */
   readonly since: string;
 }
 
-type ReplyRow = [sequence: number, client: string, at: string, text: string, format: ReplyFormat | null];
+type ReplyRow = [
+  sequence: number,
+  client: string,
+  at: string,
+  text: string,
+  format: ReplyFormat | null,
+  isResent: 1 | null,
+];
+
+/** A version with replies, and the place of the last one. */
+export type RepliedVersion = VersionName & Place;
 
 /** How many of the newest replies are searched first. */
 const RECENT_REPLY_COUNT = 500;
 
-const IN_RANGE = `replies.sequence > ? and replies.sequence not ${IN_LIST} and (? = '' or at >= ?)`;
+const IN_RANGE = `replies.sequence > ? and (? = '' or at >= ?)`;
 const ON_ENTRY = `origin = ? and version_id ${IN_LIST} and type ${IN_LIST}`;
 
-function toRangeValues({ afterSequence, readSequences, since }: ReplyRange): SqlValue[] {
-  return [afterSequence, JSON.stringify(readSequences), since, since];
-}
+const toRangeValues = ({ afterSequence, since }: ReplyRange): SqlValue[] => [afterSequence, since, since];
 
 export function hasRepliesAfter(sql: Sqlite, sequence: number): boolean {
   return sql.all('select 1 from replies where sequence > ? limit 1', sequence).length > 0;
@@ -54,9 +60,16 @@ export class ReplyQueries {
 
   listNewest(versions: Versions, limit: number): EntryNotes {
     const count = this.count(versions);
-    const newest = `sequence in (select sequence from replies where ${ON_ENTRY} order by sequence desc limit ?)`;
+    const order = count > limit && this.hasResent(versions) ? 'at desc, sequence desc' : 'sequence desc';
+    const newest = `sequence in (select sequence from replies where ${ON_ENTRY} order by ${order} limit ?)`;
     const notes = this.select(newest, ...this.toEntryValues(versions), Math.min(limit, count));
     return { notes, omitted: count - notes.length };
+  }
+
+  /** Only then does the order need the replies' times, which no index has. */
+  private hasResent(versions: Versions): boolean {
+    const query = `select 1 from replies indexed by resent_replies where is_resent and ${ON_ENTRY} limit 1`;
+    return this.sql.all(query, ...this.toEntryValues(versions)).length > 0;
   }
 
   findNewer(versions: Versions, afterSequence: number): NewerReplies | undefined {
@@ -74,10 +87,17 @@ export class ReplyQueries {
     return sequences.length === 0 ? [] : this.select(`sequence ${IN_LIST}`, JSON.stringify(sequences));
   }
 
-  /** Returns the position of a user's last reply on an entry, or 0. */
-  findLastBy(versions: Versions, client: string): number {
-    const query = `select max(sequence) last from replies where ${ON_ENTRY} and person = ?`;
-    return Number(this.sql.all(query, ...this.toEntryValues(versions), getPersonName(client))[0]?.['last'] ?? 0);
+  /** Lists a user's replies, flags and answers on an entry, oldest first. */
+  listWrittenBy(versions: Versions, client: string): WrittenNote[] {
+    const query = `select sequence, at, is_resent from replies where ${ON_ENTRY} and person = ?`;
+    const replies = this.sql
+      .all(query, ...this.toEntryValues(versions), getPersonName(client))
+      .map((row): WrittenNote => {
+        const isResent = row['is_resent'] === 1 || undefined;
+        return { kind: 'reply', client, sequence: Number(row['sequence']), at: String(row['at']), isResent };
+      });
+    const flagNotes = selectNotes(this.sql, versions[0].origin, this.source.listIds(versions));
+    return sortNotes([...replies, ...flagNotes.filter((note) => isNoteBy(note, client))]);
   }
 
   /**
@@ -86,7 +106,9 @@ export class ReplyQueries {
    */
   listFor(versions: Versions, reader: Recipient, range: ReplyRange, mentioning: ReadonlySet<number>): Note[] {
     const { author } = this.source.lifecycles.describe(versions).fields;
-    const involvement = { origin: versions[0].origin, author, firstNoteSequence: this.findFirstNote(versions, reader) };
+    // Later notes of the user involve them no further, and would make a long conversation slow.
+    const firstNote = this.listWrittenBy(versions, reader.client).find(({ kind }) => kind !== 'unflagged');
+    const involvement = { origin: versions[0].origin, author, notes: firstNote === undefined ? [] : [firstNote] };
     const inRange = this.select(
       `${ON_ENTRY} and ${IN_RANGE}`,
       ...this.toEntryValues(versions),
@@ -100,7 +122,7 @@ export class ReplyQueries {
    * Yields the versions that may have replies for a user, the one with the newest reply first. A caller with a limit may
    * need only those with recent replies, so these come before all others are searched, and are then repeated.
    */
-  *scanCandidates(reader: Recipient, range: ReplyRange, mentioning: ReadonlySet<number>): Generator<VersionName> {
+  *scanCandidates(reader: Recipient, range: ReplyRange, mentioning: ReadonlySet<number>): Generator<RepliedVersion> {
     const query = `select sequence from replies order by sequence desc limit 1 offset ${RECENT_REPLY_COUNT}`;
     const afterSequence = Number(this.sql.all(query)[0]?.['sequence'] ?? 0);
     if (afterSequence > range.afterSequence)
@@ -110,18 +132,19 @@ export class ReplyQueries {
 
   /** Selects replies, oldest first. They come as one JSON text, which is faster than passing many rows. */
   private select(condition: string, ...values: readonly SqlValue[]): Note[] {
-    const query = `select json_group_array(json_array(sequence, client, at, text, format)) list from replies where ${condition}`;
+    const query = `select json_group_array(json_array(sequence, client, at, text, format, is_resent)) list from replies where ${condition}`;
     const rows = JSON.parse(String(this.sql.all(query, ...values)[0]?.['list'])) as ReplyRow[];
-    const replies = rows.map(([sequence, client, at, text, format]): Note => ({
+    const replies = rows.map(([sequence, client, at, text, format, isResent]): Note => ({
       sequence,
       kind: 'reply',
       client,
       at,
       text,
       ...(format !== null && { format }),
+      ...(isResent === 1 && { isResent: true }),
       isOpen: false,
     }));
-    return replies.sort((a, b) => a.sequence - b.sequence);
+    return sortNotes(replies);
   }
 
   /**
@@ -132,7 +155,7 @@ export class ReplyQueries {
     { client, projects }: Recipient,
     range: ReplyRange,
     mentioning: ReadonlySet<number>,
-  ): VersionName[] {
+  ): RepliedVersion[] {
     const person = getPersonName(client);
     const query = `with replied as (
         select distinct origin, version_id from replies indexed by replies_by_version where sequence > ?),
@@ -143,26 +166,18 @@ export class ReplyQueries {
           or version_id in (select version_id from notes where person = ?)
           or version_id in (select version_id from replies indexed by replies_by_version where person = ?)
           or version_id in (select version_id from replies where sequence ${IN_LIST}))
-      select origin, version_id from involved cross join replies indexed by replies_by_version using (origin, version_id)
-      where person != ? and ${IN_RANGE} group by origin, version_id order by max(sequence) desc`;
+      select origin, version_id, max(sequence) last, max(at) last_at
+      from involved cross join replies indexed by replies_by_version using (origin, version_id)
+      where person != ? and ${IN_RANGE} group by origin, version_id order by last desc`;
     const authorValues = [`"client":"${person}`, JSON.stringify(projects), `"client":"${REPOSITORY_CLIENT_PREFIX}`];
     const involvedValues = [...authorValues, person, person, JSON.stringify([...mentioning])];
     const rows = this.sql.all(query, range.afterSequence, ...involvedValues, person, ...toRangeValues(range));
-    return rows.map((row) => ({ origin: String(row['origin']), id: String(row['version_id']) }));
-  }
-
-  /** Finds the position of a user's first reply or flag on an entry. */
-  private findFirstNote(versions: Versions, { client }: Recipient): number | undefined {
-    const person = getPersonName(client);
-    const query = `select sequence from replies where ${ON_ENTRY} and person = ? order by sequence limit 1`;
-    const sequences = this.sql
-      .all(query, ...this.toEntryValues(versions), person)
-      .map(({ sequence }) => Number(sequence));
-
-    const notes = selectNotes(this.sql, versions[0].origin, this.source.listIds(versions));
-    const flag = notes.find((note) => note.kind !== 'unflagged' && getPersonName(note.client) === person);
-    if (flag !== undefined) sequences.push(flag.sequence);
-    return sequences.length === 0 ? undefined : Math.min(...sequences);
+    return rows.map((row) => ({
+      origin: String(row['origin']),
+      id: String(row['version_id']),
+      sequence: Number(row['last']),
+      at: String(row['last_at']),
+    }));
   }
 
   /** The IDs can include a first version that the reader lacks, which may be of a type that they can't read. */

@@ -8,7 +8,7 @@ import type { SqlRow, Sqlite } from '../database/sqlite';
 import { extractTerms } from './full-text-index';
 import { insertMentions } from './mention-table';
 
-export interface CachedReply extends Pick<Note, 'sequence' | 'client' | 'at' | 'text' | 'format'> {
+export interface CachedReply extends Pick<Note, 'sequence' | 'client' | 'at' | 'text' | 'format' | 'isResent'> {
   /** The ID of its line in the log. */
   readonly id: string;
   readonly origin: string;
@@ -21,7 +21,11 @@ export const IN_LIST = 'in (select value from json_each(?))';
 function insertReply(sql: Sqlite, reply: CachedReply): void {
   const { sequence, id, origin, versionId, type, client, at, text, format = null } = reply;
   const values = [sequence, id, origin, versionId, type, client, getPersonName(client), at, text, format];
-  sql.run('insert or replace into replies values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)', ...values);
+  sql.run(
+    'insert or replace into replies values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)',
+    ...values,
+    reply.isResent ? 1 : null,
+  );
   sql.run('insert or replace into reply_words (rowid, terms) values (?, ?)', sequence, extractTerms(text));
   insertMentions(sql, reply, text);
 }
@@ -42,7 +46,7 @@ export function deleteVersionReplies(sql: Sqlite, origin: string, versionIds: re
 export function storeReply(sql: Sqlite, mark: SequencedMark, versionId: string): void {
   // A hub refuses a longer reply, so this cuts only what a faulty one sends.
   const text = mark.reason.slice(0, MAX_REPLY_LENGTH);
-  if (text.trim() !== '') insertReply(sql, { ...mark, versionId, text });
+  if (text.trim() !== '') insertReply(sql, { ...mark, versionId, text, isResent: mark.resent && true });
 }
 
 const toCachedReply = (row: SqlRow): CachedReply => ({
@@ -55,6 +59,7 @@ const toCachedReply = (row: SqlRow): CachedReply => ({
   at: String(row['at']),
   text: String(row['text']),
   ...(row['format'] === 'markdown' && { format: 'markdown' }),
+  ...(row['is_resent'] === 1 && { isResent: true }),
 });
 
 export const selectAllReplies = (sql: Sqlite): CachedReply[] => sql.all('select * from replies').map(toCachedReply);

@@ -26,7 +26,7 @@ import { rebuildCache } from './upgrade/rebuild-cache';
  * Increase this number when the tables, the search terms or the rules for statuses change. Each cache is then rebuilt,
  * and programs with a lower number refuse it. They couldn't erase an entry's terms, which they compute differently.
  */
-const CACHE_VERSION = 8;
+const CACHE_VERSION = 9;
 
 /** Clears the cache, so that the next sync downloads all entries. */
 export const CLEAR_STATEMENTS = `
@@ -79,7 +79,8 @@ const STATEMENTS = `
     client text not null,
     person text not null,
     at text not null,
-    text text not null
+    text text not null,
+    is_resent integer
   );
   create index if not exists notes_by_version on notes (origin, version_id);
   create index if not exists notes_by_person on notes (person);
@@ -93,8 +94,10 @@ const STATEMENTS = `
     person text not null,
     at text not null,
     text text not null,
-    format text
+    format text,
+    is_resent integer
   );
+  create index if not exists resent_replies on replies (origin, version_id) where is_resent;
   create index if not exists replies_by_version on replies (origin, version_id, type, person);
   ${MENTION_STATEMENTS}
 

@@ -180,9 +180,12 @@ export async function lookUpEntries(
       project === undefined || origin === project;
     const candidates = entries.filter(isInProject);
 
-    // 1. A number or a complete ID.
-    const exactMatch = id === ruleId ? undefined : matchEntry(candidates, id, ['number', 'id'], versions);
-    if (exactMatch !== undefined) return exactMatch;
+    // 1. A number or a complete ID. An entry has its number even if its first version is hidden.
+    const heir = candidates.find(({ number }) => String(number) === id);
+    const numberMatch =
+      matchEntry(candidates, id, ['number'], versions) ?? (heir && (await withNewestVersion(source, heir)).entry);
+    const exactMatch = numberMatch ?? matchEntry(candidates, id, ['id'], versions);
+    if (exactMatch !== undefined && id !== ruleId) return exactMatch;
 
     // 2. A rule's name.
     if (ruleId !== undefined) {

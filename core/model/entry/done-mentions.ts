@@ -1,14 +1,10 @@
-/**
- * Keeps track of the mentions that a user is done with. The hub and each of the user's machines have a list, and
- * merging gives the same result whatever the order, so the lists may be exchanged at any time.
- */
+/** Lists of single mentions: that of a `mentions_done` request, and that of what an editor has announced. */
 
-import { HubError } from '../../base/errors';
 import { DAY_MS } from '../../base/units';
 
 /** How long a mention stays under "For you" if the user does nothing about it. */
 const MENTION_DAYS = 30;
-/** The list is in every `hello`, and must fit in one request. */
+/** A list must fit in one request. */
 export const MAX_DONE_MENTIONS = 2_000;
 
 /** A restored hub reuses sequence numbers, so the time is part of a mention's identity. */
@@ -40,10 +36,7 @@ export function isDone(mention: MentionId, done: DoneMentions): boolean {
   return keys.has(getKey(mention));
 }
 
-/**
- * Combines lists, and drops the mentions that have expired anyway. A full list drops its oldest, which are then open
- * again: the user sees that, but wouldn't see a question that was closed for them.
- */
+/** Combines lists, and drops the mentions that have expired anyway. A full list drops its oldest. */
 export function mergeDoneMentions(lists: readonly DoneMentions[], nowMs: number): DoneMentions {
   const oldestTime = getOldestMentionTime(nowMs);
   const mentionsByKey = new Map<string, MentionId>();
@@ -55,16 +48,4 @@ export function mergeDoneMentions(lists: readonly DoneMentions[], nowMs: number)
     (a, b) => Date.parse(a.at) - Date.parse(b.at) || a.sequence - b.sequence,
   );
   return { mentions: sorted.slice(-MAX_DONE_MENTIONS) };
-}
-
-/**
- * @param done the list after the mentions were added to it
- * @throws HubError `too_large` if it had no room for one of them
- */
-export function assertDone(mentions: readonly MentionId[], done: DoneMentions): void {
-  if (done.mentions.length < MAX_DONE_MENTIONS || mentions.every((mention) => isDone(mention, done))) return;
-  const count = MAX_DONE_MENTIONS.toLocaleString('en-US');
-  throw new HubError('too_large', `Can't mark this as done, because you are done with ${count} newer items.`, {
-    advice: `Reply to it instead, or wait until it is ${MENTION_DAYS} days old.`,
-  });
 }

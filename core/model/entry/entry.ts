@@ -95,7 +95,13 @@ export interface ErasedNote {
   readonly id: string;
   /** What it did, and to which version. Absent for a reply, and if that version was erased too. */
   readonly was?:
-    | { readonly kind: FlagChange; readonly version: string; readonly client: string; readonly at: string }
+    | {
+        readonly kind: FlagChange;
+        readonly version: string;
+        readonly client: string;
+        readonly at: string;
+        readonly resent?: Resend | undefined;
+      }
     | undefined;
 }
 
@@ -126,6 +132,19 @@ export interface Mark {
   readonly person?: string;
   /** Only for a reply. */
   readonly format?: ReplyFormat | undefined;
+  /** Set on a note that an earlier log had, and that came back after a restore or with an import. */
+  readonly resent?: Resend | undefined;
+  /**
+   * In a `shown` mark with `note_ids`, the version that readers get those notes on. Their own versions stay hidden.
+   */
+  readonly moved_to?: string;
+}
+
+export interface Resend {
+  /** When a hub first received the note. */
+  readonly at: string;
+  /** Set on a flag or an answer that changes nothing, because the log already had what came after it. */
+  readonly overtaken?: true;
 }
 
 /** A mark as a line has it. See `mark-form.ts`. */
@@ -147,7 +166,7 @@ function isErasedNote(value: unknown): value is ErasedNote {
 /** Whether a value is a valid mark. Ignores unknown fields, but rejects unknown kinds. */
 export function isMark(value: unknown): value is StoredMark {
   if (typeof value !== 'object' || value === null) return false;
-  const { kind, origin, type, ids, notes = [], restates, reply } = value as Readonly<Record<string, unknown>>;
+  const { kind, origin, type, ids, notes = [], restates, reply, resent } = value as Readonly<Record<string, unknown>>;
   const hasValidNotes = Array.isArray(notes) && notes.every(isErasedNote);
   const isValidRestatement =
     isObject(restates) && Number.isSafeInteger(restates['sequence']) && typeof restates['at'] === 'string';
@@ -155,6 +174,7 @@ export function isMark(value: unknown): value is StoredMark {
     hasValidNotes &&
     (restates === undefined || isValidRestatement) &&
     (reply === undefined || (isObject(reply) && typeof reply['to'] === 'string')) &&
+    (resent === undefined || (isObject(resent) && typeof resent['at'] === 'string')) &&
     (MARK_KINDS as readonly unknown[]).includes(kind) &&
     typeof origin === 'string' &&
     typeof type === 'string' &&
@@ -180,6 +200,8 @@ export interface StoredEntry {
   readonly sequence: number;
   readonly meta?: EntryMeta;
   readonly supersedes?: string;
+  /** Only in a reader's copy of a version whose earlier ones are all hidden: what the entry keeps of the first. */
+  readonly first?: { readonly sequence: number; readonly client: string } | undefined;
   /** Present only in lines of type `mark`, which annotate entries and aren't entries themselves. */
   readonly mark?: StoredMark;
   readonly digest: string;

@@ -7,16 +7,25 @@
 import type { Mark, StoredMark } from './entry';
 
 export function decodeMark(stored: StoredMark): Mark {
-  const { kind, origin, type, reply } = stored;
+  const { kind, origin, type, reply, resent } = stored;
   if (kind !== 'unflagged' || reply === undefined) return stored;
   // A reply in an unknown format is still readable as plain text.
-  return { kind: 'reply', origin, type, ids: [reply.to], ...(reply.format === 'markdown' && { format: reply.format }) };
+  const format = reply.format === 'markdown' ? reply.format : undefined;
+  return { kind: 'reply', origin, type, ids: [reply.to], ...(format && { format }), ...(resent && { resent }) };
 }
 
 /** The order of the fields is part of a line's digest. */
 export function encodeMark(mark: Mark): StoredMark {
   if (mark.kind !== 'reply') return { ...mark, kind: mark.kind };
-  const { origin, type, ids, sequences, format } = mark;
+  const { origin, type, ids, sequences, format, resent } = mark;
   const reply = { to: ids[0] ?? '', ...(format && { format }) };
-  return { kind: 'unflagged', origin, type, ids: [], ...(sequences && { sequences: [] }), reply };
+  return {
+    kind: 'unflagged',
+    origin,
+    type,
+    ids: [],
+    ...(sequences && { sequences: [] }),
+    reply,
+    ...(resent && { resent }),
+  };
 }

@@ -12,8 +12,10 @@ export interface Note {
   readonly sequence: number;
   readonly kind: NoteKind;
   readonly client: string;
-  /** When the hub received it (RFC 3339). Empty if `sequence` is 0. */
+  /** When a hub first received it (RFC 3339). Empty if `sequence` is 0. */
   readonly at: string;
+  /** Set if it came back after a restore or with an import. Then only `at` says where it belongs. */
+  readonly isResent?: true | undefined;
   /** Untrusted text. Empty if there is none, or it was erased. */
   readonly text: string;
   /** Absent for plain text. Only a reply can have a format. */
@@ -43,6 +45,19 @@ export const NO_CONVERSATION: Conversation = { ...NO_NOTES, flagNotes: NO_NOTES,
 
 export const MAX_SHOWN_NOTES = 20;
 
+/** Where a note or a version is in its conversation. */
+export type Place = Pick<Note, 'sequence' | 'at' | 'isResent'>;
+
+/** The log's order decides wherever it can, because the clocks of a hub's nodes may differ. */
+export function isBefore(a: Place, b: Place): boolean {
+  const isOrderedByTime = (a.isResent === true || b.isResent === true) && a.at !== b.at;
+  return isOrderedByTime ? a.at < b.at : a.sequence < b.sequence;
+}
+
+/** Sorts notes into the order in which they were written. */
+export const sortNotes = <N extends Place>(notes: readonly N[]): N[] =>
+  notes.toSorted((a, b) => (isBefore(a, b) ? -1 : 1));
+
 export const keepNewestNotes = (notes: readonly Note[], limit = MAX_SHOWN_NOTES): EntryNotes => ({
   notes: notes.slice(-limit),
   omitted: Math.max(0, notes.length - limit),
@@ -53,7 +68,7 @@ export const keepNewestNotes = (notes: readonly Note[], limit = MAX_SHOWN_NOTES)
  * @param replies at least the newest `limit` replies
  */
 export function buildConversation(flagNotes: readonly Note[], replies: EntryNotes, limit: number): Conversation {
-  const allNotes = [...flagNotes, ...replies.notes].sort((a, b) => a.sequence - b.sequence);
+  const allNotes = sortNotes([...flagNotes, ...replies.notes]);
   const newestNotes = new Set(allNotes.slice(-limit));
   const openFlags = new Set(flagNotes.filter(({ isOpen }) => isOpen).slice(-limit));
   const notes = allNotes.filter((note) => newestNotes.has(note) || openFlags.has(note));

@@ -22,7 +22,7 @@ export interface ReadRange {
 /** A sequence number up to which all entries are read, plus any later entries that the user has read. */
 export interface ReadMark {
   readonly upTo: number;
-  /** The {@link entryKey} of each later entry that was read, or an answer's {@link getAnswerKey}, oldest first. */
+  /** The {@link entryKey} of each later entry that was read, oldest first. */
   readonly beyond: readonly string[];
   /** Added when the mark is loaded, and never stored. */
   readonly otherViews?: readonly ReadRange[] | undefined;
@@ -145,34 +145,15 @@ export function createUnreadTest(mark: ReadMark, reader: FeedReader): (entry: Ar
   return (entry) => isUnseen(entry) && (entry.kind !== 'task' || entry.origin === reader.project);
 }
 
-/** Sets an answer's key apart from the keys of entries. No entry's key has a space. */
-const ANSWER_KEY_PREFIX = 'answer ';
-
-/** Returns the key under which a mark's `beyond` lists an answer to a flag, or a reply. */
-export const getAnswerKey = ({ sequence }: { readonly sequence: number }): string => `${ANSWER_KEY_PREFIX}${sequence}`;
-
-export const isAnswerKeyAfter = (key: string, sequence: number): boolean =>
-  key.startsWith(ANSWER_KEY_PREFIX) && Number(key.slice(ANSWER_KEY_PREFIX.length)) > sequence;
-
-/** Lists the sequence numbers of the answers and replies that were read one by one. */
-export const listReadAnswers = ({ beyond }: ReadMark): number[] =>
-  beyond.filter((key) => key.startsWith(ANSWER_KEY_PREFIX)).map((key) => Number(key.slice(ANSWER_KEY_PREFIX.length)));
-
-export const isAnswerUnread = (
-  answer: { readonly sequence: number; readonly entry?: EntryPlace },
-  mark: ReadMark,
-): boolean => !hasReadPast(mark, answer.sequence, answer.entry) && !mark.beyond.includes(getAnswerKey(answer));
-
 /**
- * Whether the user has read a mention. One in an entry's text may have been read in an earlier version, while the
- * entry's news is still unread.
+ * Whether the user has read past a note or a mention on this machine. A mention in an entry's text is also read with any
+ * version that has it, while the entry's news may still be unread.
  */
-export function isMentionRead(
-  { sequence, versionIds }: { readonly sequence: number; readonly versionIds?: readonly string[] },
+export function hasReadItem(
+  { sequence, versionIds = [] }: { readonly sequence: number; readonly versionIds?: readonly string[] },
   entry: EntryPlace,
   mark: ReadMark,
 ): boolean {
-  if (versionIds === undefined) return !isAnswerUnread({ sequence, entry }, mark);
   if (hasReadPast(mark, sequence, entry)) return true;
   return versionIds.some((id) => mark.beyond.includes(entryKey({ origin: entry.origin, id })));
 }

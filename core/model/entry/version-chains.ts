@@ -42,6 +42,8 @@ export function buildVersionChains<V extends Version>(versions: Iterable<V>): Re
 export interface WithheldVersion extends Pick<StoredEntry, 'origin' | 'type' | 'id' | 'sequence'> {
   /** The nearest earlier version that readers receive, or else the first version. */
   readonly supersedes: string;
+  /** Set if that is the first version, and is hidden. It may be this one itself. */
+  readonly first?: StoredEntry['first'];
 }
 
 /** Links each entry that supersedes a withheld version to the version before that one. */
@@ -49,11 +51,12 @@ export function skipWithheldVersions(
   entries: readonly StoredEntry[],
   withheldVersions: readonly WithheldVersion[],
 ): StoredEntry[] {
-  const earlierIds = new Map(withheldVersions.map((version) => [entryKey(version), version.supersedes]));
+  const withheldByKey = new Map(withheldVersions.map((version) => [entryKey(version), version]));
   return entries.map((entry) => {
     const { origin, supersedes: id } = entry;
-    const supersedes = id === undefined ? undefined : earlierIds.get(entryKey({ origin, id }));
-    return supersedes === undefined ? entry : { ...entry, supersedes };
+    const parent = id === undefined ? undefined : withheldByKey.get(entryKey({ origin, id }));
+    if (parent === undefined) return entry;
+    return { ...entry, supersedes: parent.supersedes, ...(parent.first && { first: parent.first }) };
   });
 }
 

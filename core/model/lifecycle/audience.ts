@@ -1,13 +1,19 @@
-/** Decides who is told of a reply, and how long a mention waits for its user. */
+/**
+ * Decides what is for a user: who is told of a reply, when a mention is new, and when either is read or done. The
+ * terminal, the editor, the web UI and chats only supply the facts.
+ */
 
-import { asksMentionedUsers } from '../entry/backlog';
-import { type DoneMentions, isDone, type MentionId } from '../entry/done-mentions';
+import { asksMentionedUsers, isResent } from '../entry/backlog';
+import { getOldestMentionTime } from '../entry/done-mentions';
+import { entryKey, getPersonName } from '../entry/entry';
 import { findQuestion, listQuestionWords } from '../entry/mention-questions';
-import { isNoteBy, type Note } from '../entry/notes';
+import { isBefore, isNoteBy, type Note, type Place } from '../entry/notes';
+import { advance, type ConversationPositions, covers, type PositionList, type Progress } from '../entry/positions';
 import { isRepositoryClient } from '../entry/untrusted-text';
 import type { Lifecycle, Version } from './lifecycle';
 
-export interface Mention extends MentionId {
+/** Its place is that of the version or note that brought it. */
+export interface Mention extends Place {
   /** The name after its `@`. */
   readonly name: string;
   /** Who wrote it. */
@@ -16,8 +22,10 @@ export interface Mention extends MentionId {
   readonly note?: Note;
   /** For a mention in the text, the entry's versions since then. A user who has read any of them has read it. */
   readonly versionIds?: readonly string[];
-  /** Those versions' positions. Done may be stored for any of them. */
-  readonly repeats?: readonly MentionId[];
+  /** Set if a restored hub got that version again, so that its time is later than its writing. */
+  readonly isInResentText?: true;
+  /** A mention that was read still waits for its user. */
+  readonly isRead?: boolean;
   /** Set if it is in a change to the text that isn't in effect yet. */
   readonly proposedContent?: string;
 }
@@ -27,16 +35,18 @@ export interface Involvement {
   readonly origin: string;
   /** The client that shared the entry, if the reader has its first version. */
   readonly author: string | undefined;
-  /** The position in the log of the user's first reply or flag on the entry. */
-  readonly firstNoteSequence: number | undefined;
+  /** The notes of the user, or of all users, oldest first. */
+  readonly notes: readonly WrittenNote[];
 }
+
+export type WrittenNote = Place & Pick<Note, 'kind' | 'client'>;
 
 /** The user whose "For you" it is. */
 export interface Recipient {
   readonly client: string;
   /** The names that mention the user. */
   readonly names: readonly string[];
-  readonly done: DoneMentions;
+  readonly positions: readonly ConversationPositions[];
   /**
    * All of the user's projects on this machine. They share a read mark, so a feed that left out another one's replies
    * would mark them as read unseen.
@@ -44,17 +54,25 @@ export interface Recipient {
   readonly projects: readonly string[];
 }
 
-/** An entry from a mirror or a CI job has no user as its author, so it belongs to all of its project's users. */
-function isOwner({ origin, author }: Involvement, reader: Recipient): boolean {
-  if (author === undefined) return false;
-  return isRepositoryClient(author) ? reader.projects.includes(origin) : isNoteBy({ client: author }, reader.client);
+/** Lists the users whom a reply is for by name: the entry's author, and those who have replied or flagged before. */
+export function listInvolvedUsers(reply: Place, { author, notes }: Involvement): Set<string> {
+  const users = new Set(author === undefined || isRepositoryClient(author) ? [] : [getPersonName(author)]);
+  for (const note of notes) {
+    if (note.kind !== 'unflagged' && isBefore(note, reply)) users.add(getPersonName(note.client));
+  }
+  return users;
 }
 
 /** Whether a reply is for a user even if it doesn't mention them. */
-export function isReplyFor(reply: Note, involvement: Involvement, reader: Recipient): boolean {
+export function isReplyFor(
+  reply: Note,
+  involvement: Involvement,
+  reader: Pick<Recipient, 'client' | 'projects'>,
+): boolean {
   if (isNoteBy(reply, reader.client)) return false;
-  const { firstNoteSequence = Infinity } = involvement;
-  return isOwner(involvement, reader) || reply.sequence > firstNoteSequence;
+  // An entry from a mirror or a CI job has no user as its author, so it belongs to all of its project's users.
+  if (isRepositoryClient(involvement.author ?? '') && reader.projects.includes(involvement.origin)) return true;
+  return listInvolvedUsers(reply, involvement).has(getPersonName(reader.client));
 }
 
 const isAsking = (version: Version): boolean =>
@@ -97,7 +115,7 @@ export function findTextMention(
     name,
     client: (first.sequence === news?.sequence ? news.client : first.client) ?? '',
     versionIds: repeats.map(({ id }) => id),
-    repeats: repeats.map(({ sequence, received_at = '' }) => ({ sequence, at: received_at })),
+    ...(isResent(first) && { isInResentText: true }),
     ...(text === proposal && { proposedContent: text.content }),
   };
 }
@@ -106,6 +124,95 @@ export function findTextMention(
 export const quoteMention = (mention: Mention, entry: { readonly content: string }): string | undefined =>
   mention.note?.text ?? findQuestion(mention.proposedContent ?? entry.content, mention.name);
 
-/** @param lastNoteSequence the position of the user's last reply, flag or answer on the entry, or 0 */
-export const isMentionOpen = (mention: Mention, lastNoteSequence: number, { done }: Recipient): boolean =>
-  mention.sequence > lastNoteSequence && !(mention.repeats ?? [mention]).some((id) => isDone(id, done));
+/** A question that a restore had lost may come back after a later one was done, so its time alone doesn't close it. */
+const isDoneWith = ({ sequence, at, isResent }: Place, done: Progress['done']): boolean =>
+  covers(done, { sequence, at, isResent: at === done?.at ? isResent : undefined });
+
+/** @param ownNotes the user's replies, flags and answers on the entry */
+export function isMentionOpen(mention: Mention, ownNotes: readonly Place[], { done }: Progress): boolean {
+  const answers = (note: Place): boolean =>
+    mention.isInResentText === true ? note.sequence > mention.sequence : isBefore(mention, note);
+  return !isDoneWith(mention, done) && !ownNotes.some(answers);
+}
+
+/** Whether a mention, a reply or an answer is no news. An old one that a restore or an import brings back never is. */
+export const isRead = (item: Place, { read }: Progress, nowMs: number): boolean =>
+  covers(read, item) || (item.isResent === true && item.at < getOldestMentionTime(nowMs));
+
+interface ConversationEntry {
+  readonly origin: string;
+  readonly id: string;
+  readonly first_id?: string | undefined;
+}
+
+/** The parts of "For you" that positions apply to. */
+export interface ForYouItems {
+  readonly mentioned: readonly { readonly entry: ConversationEntry; readonly mentions: readonly Mention[] }[];
+  readonly replied: readonly { readonly entry: ConversationEntry; readonly replies: readonly Place[] }[];
+  readonly answers: readonly (Place & { readonly entry: ConversationEntry })[];
+}
+
+const getConversationKey = ({ origin, id, first_id = id }: ConversationEntry): string =>
+  entryKey({ origin, id: first_id });
+
+/** Returns the positions of a user who has read some of a conversation's items, or is done with them. */
+export function toPositions(
+  entry: ConversationEntry,
+  items: readonly Place[],
+  kind: keyof Progress,
+): ConversationPositions[] {
+  const [first] = items;
+  if (first === undefined) return [];
+  const read = items.reduce(advance, first);
+  return [{ entry: getConversationKey(entry), read, ...(kind === 'done' && { done: read }) }];
+}
+
+/**
+ * Returns the positions of a user who has read what is unread of these items.
+ * @param lastSequence leaves the later ones unread
+ */
+export function listReadPositions(
+  { mentioned, replied, answers }: ForYouItems,
+  lastSequence = Infinity,
+): ConversationPositions[] {
+  const read = (entry: ConversationEntry, items: readonly Place[]): ConversationPositions[] =>
+    toPositions(
+      entry,
+      items.filter(({ sequence }) => sequence <= lastSequence),
+      'read',
+    );
+  return [
+    ...mentioned.flatMap(({ entry, mentions }) =>
+      read(
+        entry,
+        mentions.filter((mention) => mention.isRead !== true),
+      ),
+    ),
+    ...replied.flatMap(({ entry, replies }) => read(entry, replies)),
+    ...answers.flatMap((answer) => read(answer.entry, [answer])),
+  ];
+}
+
+/** Brings items that are already loaded up to date with positions that have moved since. */
+export function applyPositions<Items extends ForYouItems>(items: Items, positions: PositionList): Items {
+  const find = (entry: ConversationEntry): Progress => positions.find([getConversationKey(entry)]);
+  const mentioned = items.mentioned.map((item) => {
+    const { read, done } = find(item.entry);
+    const open = item.mentions.filter((mention) => !isDoneWith(mention, done));
+    return {
+      ...item,
+      mentions: open.map((mention) => (covers(read, mention) ? { ...mention, isRead: true } : mention)),
+    };
+  });
+  const replied = items.replied.map((item) => {
+    const { read } = find(item.entry);
+    return { ...item, replies: item.replies.filter((reply) => !covers(read, reply)) };
+  });
+
+  return {
+    ...items,
+    mentioned: mentioned.filter(({ mentions }) => mentions.length > 0),
+    replied: replied.filter(({ replies }) => replies.length > 0),
+    answers: items.answers.filter((answer) => !covers(find(answer.entry).read, answer)),
+  };
+}

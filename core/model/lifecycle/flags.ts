@@ -64,7 +64,8 @@ export function resolveFlag<V extends FlaggedVersion>(
   const [mark] = marksNewestFirst;
   if (mark?.flag === undefined) return undefined;
   const isBeforeMark = ({ sequence }: V): boolean => sequence <= mark.sequence;
-  const flaggedVersion = effectiveVersions.findLast(isBeforeMark) ?? versions.findLast(isBeforeMark);
+  // If the flagged version is hidden, the oldest one that readers get stands in for it.
+  const flaggedVersion = effectiveVersions.findLast(isBeforeMark) ?? versions.findLast(isBeforeMark) ?? versions[0];
 
   const wasConfirmedSince = effectiveVersions.some(
     (version) => !isBeforeMark(version) && getConfirmedDate(version) > getConfirmedDate(flaggedVersion),

@@ -23,7 +23,7 @@
  * - Another project's replacement applies only in that project.
  */
 
-import { type EntryMeta, type EntryType, getTitle } from '../entry/entry';
+import { type EntryMeta, type EntryType, getTitle, type StoredEntry } from '../entry/entry';
 import type { ProjectReplacement } from '../entry/entry-warnings';
 import { findBranchUrl } from '../entry/file-via';
 import { parseMirrorMeta, isReread } from '../entry/mirror-meta';
@@ -53,6 +53,7 @@ export interface Version {
   readonly client?: string | undefined;
   readonly received_at?: string | undefined;
   readonly supersedes?: string | undefined;
+  readonly first?: StoredEntry['first'];
   readonly meta?: EntryMeta | undefined;
   /** The stage that the text's status declares, if the cache has it already. */
   readonly declaredStage?: DeclaredStage | undefined;
@@ -170,7 +171,10 @@ export function findIntroducingVersion(versions: readonly Version[], version: Ve
   return introducing;
 }
 
-const toNumber = ([{ sequence }]: Versions): number | undefined => (Number.isFinite(sequence) ? sequence : undefined);
+function toNumber([oldest]: Versions): number | undefined {
+  const { sequence } = oldest.first ?? oldest;
+  return Number.isFinite(sequence) ? sequence : undefined;
+}
 
 function describeAuthorship(versions: Versions, shown: Version): LifecycleFields {
   // After a restore, an edit may have been resent before the first version.
@@ -182,7 +186,7 @@ function describeAuthorship(versions: Versions, shown: Version): LifecycleFields
   const hasFirstVersion = first.supersedes === undefined;
   const isEdit = introducing !== first || !hasFirstVersion;
   const number = toNumber(versions);
-  const author = hasFirstVersion ? first.client : undefined;
+  const author = hasFirstVersion ? first.client : first.first?.client;
 
   return {
     ...(number !== undefined && { number, first_id: versions[0].id }),

@@ -6,7 +6,7 @@
  */
 
 import { type Flag, type FlagChange, getPersonName, type StoredEntry } from '../entry/entry';
-import type { Note } from '../entry/notes';
+import { isBefore, type Note, type Place, sortNotes } from '../entry/notes';
 import { getDeclaredStage } from '../entry/status';
 import { removeField } from '../fields/edit';
 import { resolveFlag } from './flags';
@@ -19,16 +19,14 @@ export interface StoredNote extends Omit<Note, 'isOpen'> {
   readonly versionId: string;
 }
 
-export interface NoteAnswer {
+/** Its place is that of the version or mark that answered the flag. */
+export interface NoteAnswer extends Place {
   readonly flag: Flag['kind'];
   /** `cleared` means that the text stayed as it was. */
   readonly answer: 'corrected' | 'confirmed' | 'retired' | 'cleared';
   /** The text that came with the answer, which is untrusted. Empty if there is none. */
   readonly note: string;
   readonly client: string;
-  /** The position and time of the version or mark that answered the flag. */
-  readonly sequence: number;
-  readonly at: string;
 }
 
 type NotedVersion = Pick<StoredEntry, 'id' | 'type' | 'content' | 'sequence'> &
@@ -48,7 +46,7 @@ export class NoteThread<V extends NotedVersion> {
 
   /**
    * @param versions the entry's versions, oldest first
-   * @param marks the marks on them, oldest first
+   * @param marks the marks on them
    * @param isPremature see {@link resolveFlag}
    */
   constructor(
@@ -56,15 +54,15 @@ export class NoteThread<V extends NotedVersion> {
     marks: readonly StoredNote[],
     private readonly isPremature?: (version: V) => boolean,
   ) {
-    for (const mark of marks) this.add(mark);
+    for (const mark of sortNotes(marks)) this.add(mark);
   }
 
   list(): Note[] {
     const lastClearingIndex = this.notes.findLastIndex(isClearing);
     return this.notes.map((note, index) => {
-      const { sequence, kind, client, at, text } = note;
+      const { sequence, kind, client, at, text, isResent } = note;
       const isOpen = index > lastClearingIndex && !this.isAnsweredBy(this.versions, note);
-      return { sequence, kind, client, at, text, isOpen };
+      return { sequence, kind, client, at, text, isOpen, ...(isResent && { isResent }) };
     });
   }
 
@@ -85,6 +83,7 @@ export class NoteThread<V extends NotedVersion> {
       client: event.client ?? '',
       sequence: event.sequence,
       at: event.at ?? '',
+      ...(clearing?.isResent && { isResent: true }),
     };
   }
 
@@ -103,9 +102,15 @@ export class NoteThread<V extends NotedVersion> {
     const hasOpenFlag =
       writersNote !== undefined &&
       !isClearing(writersNote) &&
-      !this.isAnsweredBy(this.listVersionsUpTo(note.sequence), writersNote);
+      !this.isAnsweredBy(this.listVersionsUpTo(this.findSequence(note)), writersNote);
     if (hasOpenFlag) notes.splice(writersIndex, 1);
     notes.push(note);
+  }
+
+  /** Returns a note's position among the versions. A resent one may follow versions that were written after it. */
+  private findSequence({ versionId, sequence, isResent }: StoredNote): number {
+    const version = isResent === true ? this.versions.find(({ id }) => id === versionId) : undefined;
+    return version?.sequence ?? sequence;
   }
 
   private listVersionsUpTo(lastSequence: number): readonly V[] {
@@ -113,18 +118,20 @@ export class NoteThread<V extends NotedVersion> {
   }
 
   /** Whether these versions answer a flag, by confirming or retiring the entry, or by changing the rule. */
-  private isAnsweredBy(versions: readonly V[], { versionId, sequence, client }: StoredNote): boolean {
+  private isAnsweredBy(versions: readonly V[], note: StoredNote): boolean {
     if (versions.length === 0) return false;
     // The kind and the reason of the flag don't matter for this question.
-    const mark = { id: versionId, sequence, flag: { kind: 'wrong', client, reason: '' } } as const;
+    const flag = { kind: 'wrong', client: note.client, reason: '' } as const;
+    const mark = { id: note.versionId, sequence: this.findSequence(note), flag };
     return resolveFlag(versions, [mark], this.isPremature) === undefined;
   }
 
   private findAnsweringVersion(flag: StoredNote): V | undefined {
     // Restoring a retired entry opens its flag again.
     if (!this.isAnsweredBy(this.versions, flag)) return undefined;
+    const flagSequence = this.findSequence(flag);
     return this.versions.find(
-      ({ sequence }) => sequence > flag.sequence && this.isAnsweredBy(this.listVersionsUpTo(sequence), flag),
+      ({ sequence }) => sequence > flagSequence && this.isAnsweredBy(this.listVersionsUpTo(sequence), flag),
     );
   }
 
@@ -133,7 +140,7 @@ export class NoteThread<V extends NotedVersion> {
    * it has a text, and no other note comes between them.
    */
   private findClearing(flag: StoredNote, version: V | undefined): StoredNote | undefined {
-    const clearing = this.notes.find((note) => isClearing(note) && note.sequence > flag.sequence);
+    const clearing = this.notes.find((note) => isClearing(note) && isBefore(flag, note));
     if (clearing === undefined || version === undefined || clearing.sequence < version.sequence) return clearing;
     const nextNote = this.notes.find(({ sequence }) => sequence > version.sequence);
     return nextNote === clearing && clearing.text !== '' ? clearing : undefined;

@@ -1,5 +1,7 @@
 /** Builds and parses links to an entry. They contain no credential. The web UI uses this file too. */
 
+import type { StoredEntry } from '../entry/entry';
+
 /** Makes the web UI go on to the entry's newest version. */
 export const LATEST_PARAM = 'latest';
 
@@ -58,6 +60,11 @@ export interface ParsedEntryLink extends Partial<LinkedHub> {
 
 export const describeRenumberedLink = (sequence: number): string =>
   `This link is for another entry than #${sequence}. The hub has probably been restored, and has renumbered its entries.`;
+
+/** Lists the IDs by which a link may name a version. The one after a hidden first version takes over its links. */
+export function listLinkIds({ id, supersedes, first }: Pick<StoredEntry, 'id' | 'supersedes' | 'first'>): string[] {
+  return first === undefined || supersedes === undefined ? [id] : [id, supersedes];
+}
 
 /**
  * Reads the ID and the section from a pasted link. A chat program may encode the query, and a sentence may end right

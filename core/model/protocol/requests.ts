@@ -3,6 +3,7 @@
 import * as z from 'zod';
 import {
   MAX_BATCH_ENTRIES,
+  MAX_CHECKED_NOTES,
   MAX_MARK_IDS,
   MAX_REASON_LENGTH,
   MAX_REPLY_LENGTH,
@@ -10,11 +11,12 @@ import {
   MAX_SYNC_IDS,
 } from '../../base/limits';
 import { ENTRY_TYPES, isEntryId, isTimestamp, FLAG_KINDS, MARK_KINDS, type META_KEYS } from '../entry/entry';
+import { isNoteId } from '../entry/note-id';
 import { nameCheckSchema, repositoryIdentitySchema } from './repository-identity';
 import { linkSchema } from './repository-link';
 import { envelopeFields, type DeepReadonly, UNKNOWN_REQUEST } from './responses';
 import { ROLES } from './roles';
-import { cursorSchema, doneMentionsSchema, parseWithSchema, projectSchema } from './schemas';
+import { cursorSchema, doneMentionsSchema, parseWithSchema, positionsSchema, projectSchema } from './schemas';
 
 /** Entry fields shared by several schemas, so that they all validate entries the same way. */
 export const metaSchema = z.strictObject({
@@ -51,11 +53,19 @@ export const joiningMachineSchema = z.object({
   token_digest: z.string().regex(/^[0-9a-f]{64}$/),
 });
 
+const resentSchema = z.object({ at: z.string(), overtaken: z.literal(true).exactOptional() }).optional();
+
 const erasedNoteSchema = z.object({
   origin: stampSchema,
   id: z.string(),
   was: z
-    .object({ kind: z.enum([...FLAG_KINDS, 'unflagged']), version: z.string(), client: z.string(), at: z.string() })
+    .object({
+      kind: z.enum([...FLAG_KINDS, 'unflagged']),
+      version: z.string(),
+      client: z.string(),
+      at: z.string(),
+      resent: resentSchema,
+    })
     .optional(),
 });
 
@@ -79,6 +89,8 @@ export const stampedMarkSchema = z.object({
       parents: z.array(z.string()).max(MAX_MARK_IDS).exactOptional(),
       person: z.string().exactOptional(),
       note_ids: z.array(z.string()).min(1).max(MAX_MARK_IDS).exactOptional(),
+      resent: resentSchema,
+      moved_to: z.string().exactOptional(),
     })
     .refine(
       ({ ids, notes, reply, awaited, note_ids }) =>
@@ -86,6 +98,9 @@ export const stampedMarkSchema = z.object({
       'must have exactly one kind of target',
     ),
 });
+
+/** The ID that a client gives a note, so that it can send the note again. */
+const noteIdSchema = z.string().refine(isNoteId, 'must be "note-" and a UUID in lowercase').optional();
 
 /** The fields of a mark request. Each field of `of` narrows the selection, and absent fields match everything. */
 export const markRequestFields = {
@@ -103,6 +118,10 @@ export const markRequestFields = {
   }),
   /** Also unhides the versions from before an entry's newest one. */
   all_versions: z.boolean().optional(),
+  /** Leaves the notes hidden that are on a version that stays hidden. */
+  without_notes: z.boolean().optional(),
+  /** Only for a flag or an answer. */
+  note_id: noteIdSchema,
 };
 
 /** A request to mark entries, with a reason. */
@@ -166,7 +185,14 @@ const requestSchemas = [
     to: z.strictObject({ origin: z.string(), type: z.enum(ENTRY_TYPES), id: z.string() }),
     text: z.string().max(MAX_REPLY_LENGTH),
     format: z.literal('markdown').optional(),
+    note_id: noteIdSchema,
   }),
+  /** Asks what has become of some of the user's notes. */
+  z.object({ ...envelopeFields('notes_check'), ids: z.array(z.string()).max(MAX_CHECKED_NOTES) }),
+  /** Hands back a note that a restore has lost. An empty text says that it was erased. */
+  z.object({ ...envelopeFields('note_resend'), id: z.string(), text: z.string().max(MAX_REPLY_LENGTH) }),
+  /** Lists the notes that an unhide would show, although their versions would stay hidden. */
+  z.object({ ...envelopeFields('unhide_notes'), of: markRequestFields.of }),
   /** Erases one of the user's own replies, flags or answers. */
   z.object({ ...envelopeFields('note_erase'), sequence: z.int().min(1) }),
   /** Repeats the retraction of exactly one version of the token's project, which a restore has lost. */
@@ -234,7 +260,11 @@ const requestSchemas = [
     ...envelopeFields('user_names'),
     entry: z.object({ origin: projectSchema, type: z.enum(ENTRY_TYPES) }).optional(),
   }),
-  /** Adds to the mentions that the user is done with. */
+  /** Returns how far the user has read each conversation, and is done with it. */
+  z.object(envelopeFields('positions_get')),
+  /** Moves some of those positions forward. */
+  z.object({ ...envelopeFields('positions_add'), positions: positionsSchema() }),
+  /** Moves the user's done positions up to these mentions. */
   z.object({ ...envelopeFields('mentions_done'), done: doneMentionsSchema() }),
   /** Returns the entries that are for the user, but that this subscription leaves out, with their notes. */
   z.object({

@@ -7,7 +7,15 @@
 import * as z from 'zod';
 import { HubError, isWireCode, type ErrorCode, type WireCode } from '../../base/errors';
 import { DAY_MS } from '../../base/units';
-import { ENTRY_TYPES, isEntryId, isTimestamp, META_KEYS, type PublishedEntry, type StoredEntry } from '../entry/entry';
+import {
+  ENTRY_TYPES,
+  isClientName,
+  isEntryId,
+  isTimestamp,
+  META_KEYS,
+  type PublishedEntry,
+  type StoredEntry,
+} from '../entry/entry';
 import { SALT_PATTERN } from '../entry/salts';
 import { escapeLine } from '../entry/untrusted-text';
 import type { WithheldVersion } from '../entry/version-chains';
@@ -15,7 +23,14 @@ import { mirrorInfoSchema, mirrorSourceSchema, heldFilesSchema } from './mirror'
 import { CHECKOUT_MATCHES } from './repository-identity';
 import { linkSchema } from './repository-link';
 import { ROLES } from './roles';
-import { cursorSchema, doneMentionsSchema, parseWithSchema, projectSchema, reportedAccessSchema } from './schemas';
+import {
+  cursorSchema,
+  doneMentionsSchema,
+  parseWithSchema,
+  positionsSchema,
+  projectSchema,
+  reportedAccessSchema,
+} from './schemas';
 
 export const SUBPROTOCOL = 'ctx-hub.v1';
 export const PROTOCOL_VERSION = 1;
@@ -85,7 +100,15 @@ const hubLimitsSchema = z.object({
 export type HubLimits = DeepReadonly<z.infer<typeof hubLimitsSchema>>;
 
 /** The names that mention a user, and the mentions that the user is done with. */
-const mentionStateSchema = () => z.object({ names: z.array(z.string()), done: doneMentionsSchema() });
+const mentionStateSchema = () =>
+  z.object({
+    names: z.array(z.string()),
+    /** Always empty. */
+    done: doneMentionsSchema(),
+    positions_digest: z.string().optional(),
+    /** In a message to a listener, the positions that have just moved. */
+    positions: positionsSchema().optional(),
+  });
 export type MentionState = InferLazy<typeof mentionStateSchema>;
 
 /** The first frame that the hub sends in a session. */
@@ -176,7 +199,9 @@ const storedEntrySchema = () =>
 /** The hidden or redacted versions that a message's entries supersede. */
 function withheldSchema() {
   const id = z.string().refine(isEntryId);
-  const version = z.object({ origin: z.string(), type: z.string(), id, sequence: z.int().min(1), supersedes: id });
+  const sequence = z.int().min(1);
+  const first = z.object({ sequence, client: z.string().refine(isClientName) }).optional();
+  const version = z.object({ origin: z.string(), type: z.string(), id, sequence, supersedes: id, first });
   return z.array(version as z.ZodType<WithheldVersion>).optional();
 }
 
@@ -227,6 +252,11 @@ const markReportSchema = () =>
     others: z.array(markedEntrySchema()),
     /** After an unhide, how many earlier versions stay hidden. */
     still_hidden: z.int().min(0).optional(),
+    /** How many of their notes readers get again, and how many stay hidden with them. */
+    kept_notes: z.int().min(0).optional(),
+    hidden_notes: z.int().min(0).optional(),
+    /** The ID of the flag or answer, whether it was stored now or before, or that of the user's erased note. */
+    note_id: z.string().optional(),
     /** After a redaction, the readable entries that quote the redacted title or text. */
     copies: z.array(markedEntrySchema()).optional(),
     /** The project's readable entries and guides that have lines of the redacted or hidden text. */
@@ -246,6 +276,22 @@ const markReportSchema = () =>
   });
 export type MarkReport = InferLazy<typeof markReportSchema>;
 export type GuideMarkReport = NonNullable<MarkReport['guides']>;
+
+/**
+ * What has become of a note.
+ * - `stored`: the log has it, with its text.
+ * - `erased`: it has no text, or no longer has any.
+ * - `wanted`: a restore has lost it, and its writer may resend it.
+ * - `waiting`: the same, once its entry is back.
+ * - `unknown`: the hub has no record of it, so it can't tell whether it was erased.
+ */
+const noteStateSchema = () =>
+  z.object({
+    id: z.string(),
+    state: z.enum(['stored', 'erased', 'wanted', 'waiting', 'unknown']),
+    sequence: z.int().optional(),
+  });
+export type NoteState = InferLazy<typeof noteStateSchema>;
 
 const clientInfoSchema = () =>
   z.object({
@@ -378,8 +424,24 @@ const responseSchemas = {
       withheld: withheldSchema(),
     }),
   marked: () => markReportSchema().extend(envelopeFields('marked')),
-  /** `repeated` is set if the entry's last note was this reply already, so that nothing was stored. */
-  replied: () => z.object({ ...envelopeFields('replied'), sequence: z.int(), repeated: z.boolean().optional() }),
+  /** `repeated` is set if the hub had this reply already, so that nothing was stored. */
+  replied: () =>
+    z.object({
+      ...envelopeFields('replied'),
+      sequence: z.int(),
+      note_id: z.string(),
+      repeated: z.boolean().optional(),
+    }),
+  /** `head` is where the log ended when the notes were checked. */
+  note_states: () =>
+    z.object({ ...envelopeFields('note_states'), notes: z.array(noteStateSchema()), head: z.int().min(0) }),
+  unhide_notes: () =>
+    z.object({
+      ...envelopeFields('unhide_notes'),
+      /** The list may be truncated. */
+      notes: z.array(z.object({ sequence: z.int(), client: z.string(), text: z.string() })),
+      count: z.int().min(0),
+    }),
   status: () => z.object({ ...envelopeFields('status'), status: statusInfoSchema() }),
   page_code: () => z.object({ ...envelopeFields('page_code'), code: z.string().regex(/^[0-9A-Z-]{1,40}$/) }),
   registered: () =>
@@ -445,6 +507,8 @@ const responseSchemas = {
       without_access: z.array(z.string()).optional(),
     }),
   mentions_done: () => z.object(envelopeFields('mentions_done')),
+  positions: () => z.object({ ...envelopeFields('positions'), positions: positionsSchema() }),
+  positions_added: () => z.object(envelopeFields('positions_added')),
   /** `more` means that older entries didn't fit, and `indexing` that the hub may find others in a moment. */
   for_you: () =>
     z.object({

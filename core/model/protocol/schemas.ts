@@ -2,14 +2,19 @@
 
 import * as z from 'zod';
 import { type ErrorCode, HubError } from '../../base/errors';
+import { MAX_ID_LENGTH, MAX_PROJECT_LENGTH } from '../../base/limits';
 import { MAX_DONE_MENTIONS } from '../entry/done-mentions';
 import { ENTRY_TYPES, isProjectName } from '../entry/entry';
+import { MAX_CONVERSATIONS } from '../entry/positions';
 import { DIGEST_PATTERN } from './log-line';
 import type { ClientAccess } from './read-access';
 
 export const cursorSchema = z.object({ sequence: z.int().min(0), digest: z.string().regex(DIGEST_PATTERN) });
 
 export const projectSchema = z.string().refine(isProjectName, 'is not a valid project name');
+
+/** Far beyond any log, and small enough for exact sums. */
+const MAX_POSITION = 2 ** 48;
 
 /** See `DoneMentions`. */
 export const doneMentionsSchema = () =>
@@ -18,6 +23,19 @@ export const doneMentionsSchema = () =>
       .array(z.object({ sequence: z.int().min(1), at: z.iso.datetime({ precision: 3 }) }))
       .max(MAX_DONE_MENTIONS),
   });
+
+/** See `ConversationPositions`. */
+export function positionsSchema() {
+  const position = z.object({ sequence: z.int().min(1).max(MAX_POSITION), at: z.iso.datetime({ precision: 3 }) });
+  const entry = z
+    .string()
+    .regex(/^[a-z0-9._-]+\/[\w.:-]+$/)
+    .max(MAX_PROJECT_LENGTH + 1 + MAX_ID_LENGTH);
+  return z
+    .array(z.object({ entry, read: position, done: position.optional() }))
+    .max(MAX_CONVERSATIONS)
+    .readonly();
+}
 
 export const accessSchema = z.object({
   pending: z.literal(true).optional(),

@@ -4,6 +4,7 @@ import type { MentionId } from '../entry/done-mentions';
 import type { EntryKind } from '../entry/entry-kind';
 import type { EntryType } from '../entry/entry-types';
 import type { HeldState } from '../entry/held-files';
+import type { Position } from '../entry/positions';
 import type { Correction } from '../entry/search-corrections';
 import type { LifecycleFields, RelatedEntry, Stage } from '../entry/stage';
 import type { Standing } from '../entry/standing';
@@ -255,6 +256,8 @@ interface NoteRow {
 export interface EntryDetail extends EntryLink, LifecycleFields, TextTargets, Pick<EntryRow, 'reason'> {
   /** By this, the hub finds the entry's images. It isn't sent. */
   readonly record_hash?: string | undefined;
+  /** If the number was that of a hidden first version, the IDs that a link with it may have. */
+  readonly link_ids?: readonly string[];
   /** The text of a draft edit. All other fields have the text in effect. */
   readonly proposed_text?: string | undefined;
   readonly history: EntryHistory;
@@ -421,12 +424,14 @@ export interface ForYouRow {
   readonly origin: string;
   /** When its newest item arrived. */
   readonly at: string;
+  /** Reading the entry, or Done, moves the user's position here. */
+  readonly position: Position;
+  readonly unread: boolean;
   /** Who did what, such as `ada mentioned you`. */
   readonly summary: string;
   readonly quote: string;
-  /** The open mentions, and the other replies and answers. */
+  /** The open mentions. */
   readonly mentions: readonly MentionId[];
-  readonly notes: readonly MentionId[];
 }
 
 export interface ForYouList {

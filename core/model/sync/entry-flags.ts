@@ -13,7 +13,8 @@ export type EntryFlags = Readonly<Record<string, Flag>>;
 const MAX_FLAG_REASON_LENGTH = 200;
 
 /** Whether a mark replaces or clears the current flag. Hiding an entry leaves its flag unchanged. */
-export const replacesFlag = ({ kind }: SequencedMark): boolean => kind === 'redacted' || changesFlag(kind);
+export const replacesFlag = ({ kind, resent }: SequencedMark): boolean =>
+  kind === 'redacted' || (changesFlag(kind) && resent?.overtaken !== true);
 
 /** A line can't be empty, so a mark without a note has its kind as its content. */
 export const getNoteText = ({ kind, reason }: SequencedMark): string =>
@@ -21,7 +22,8 @@ export const getNoteText = ({ kind, reason }: SequencedMark): string =>
 
 export function markToFlag(mark: SequencedMark): Flag | undefined {
   const { kind, client } = mark;
-  return isFlagKind(kind) ? { kind, client, reason: getNoteText(mark).slice(0, MAX_FLAG_REASON_LENGTH) } : undefined;
+  if (!isFlagKind(kind) || !replacesFlag(mark)) return undefined;
+  return { kind, client, reason: getNoteText(mark).slice(0, MAX_FLAG_REASON_LENGTH) };
 }
 
 /** Applies marks to the flags of individual versions. */

@@ -50,6 +50,7 @@ export interface SequencedMark extends Mark {
   readonly sequence: number;
   readonly client: string;
   readonly reason: string;
+  /** When a hub first received it. */
   readonly at: string;
 }
 
@@ -92,7 +93,8 @@ export function classifyIncoming(entries: readonly StoredEntry[], filter: Incomi
   for (const entry of entries) {
     if (isMark(entry.mark)) {
       const { id, sequence, client, content: reason, received_at: receivedAt } = entry;
-      marks.push({ ...decodeMark(entry.mark), id, sequence, client, reason, at: receivedAt });
+      const at = entry.mark.resent?.at ?? receivedAt;
+      marks.push({ ...decodeMark(entry.mark), id, sequence, client, reason, at });
     } else if (!isValidEntry(entry)) {
       if (!isRetracted(entry)) skippedCount++;
     } else if (entry.origin === filter.origin) {

@@ -8,10 +8,14 @@ import type { DatabaseUrl } from '../../config/database-url';
 import { type ClientTable, NO_CLIENTS } from '../../state/client-table';
 import { COMMAND_VERSION } from '../../state/commands';
 import type { LogLine } from '../../state/hub-state';
+import type { UserPositions } from '../../store/position-table';
 import { diffClientTables, LogUnreachableError } from '../shared-log/shared-log';
 import { PgConnection } from './connection';
+import { insertPositions } from './postgres-positions';
 import {
+  addMissingTables,
   ENTRY_COLUMNS,
+  POSITIONS_TABLE,
   buildEntryRowsSql,
   toEntryValues,
   openSchema,
@@ -23,6 +27,7 @@ export interface HubDump {
   readonly hubId: string;
   readonly head: Cursor;
   readonly clients: ClientTable;
+  readonly positions: Iterable<UserPositions>;
   readonly lines: AsyncIterable<readonly LogLine[]>;
 }
 
@@ -65,7 +70,7 @@ async function isAlreadyImported(
 async function copyHub(
   connection: PgConnection,
   { schema }: DatabaseUrl,
-  { hubId, head, clients, lines }: HubDump,
+  { hubId, head, clients, positions, lines }: HubDump,
 ): Promise<void> {
   for await (const page of lines) {
     await connection.query(
@@ -73,6 +78,8 @@ async function copyHub(
       toEntryValues(page),
     );
   }
+  await addMissingTables(connection, schema, [POSITIONS_TABLE]);
+  for (const user of positions) await insertPositions(connection, schema, [user]);
   const changes = diffClientTables(NO_CLIENTS, clients);
   const putChanges = await prepareClientChanges(connection, schema, changes, { version: '1', changes: '$1' });
   // `putChanges` only writes if `moved` has a row, and an empty `select` returns one.

@@ -74,7 +74,13 @@ export async function openPostgresEngine(options: PostgresEngineOptions): Promis
   const processes = new NodeRegistry(url.schema, localNode);
   const clock = { now: Date.now, monotonic: () => performance.now(), pause: (ms: number) => delay(ms) };
   const log = new PostgresLog(url, hubId, processes, warn);
-  const engine = await openSharedEngine({ log, processes, maxAuthAgeMs, crash, clock });
+  const sharedEngine = await openSharedEngine({ log, processes, maxAuthAgeMs, crash, clock });
+  await log.positions.load().catch(async (error: unknown) => {
+    await sharedEngine.close();
+    throw error;
+  });
+  const positions = log.positions.table;
+  const engine: LogEngine = { ...sharedEngine, positions, addPositions: (change) => positions.add(change) };
   if (localNode === undefined) return { ...engine, isOlder };
 
   const announceClients = (): void => processes.announceClients(engine.clients.table.version);

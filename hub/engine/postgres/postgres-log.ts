@@ -26,6 +26,7 @@ import {
   runWithoutSideEffects,
 } from './connection';
 import type { NodeRegistry } from './node-registry';
+import { POSITIONS_NOTIFICATION, PostgresPositions } from './postgres-positions';
 import {
   ENTRY_COLUMNS,
   buildEntryRowsSql,
@@ -230,10 +231,12 @@ export class PostgresLog implements SharedLog {
   readonly schema: string;
   readonly writePool: PgConnectionPool;
   readonly readPool: PgConnectionPool;
+  readonly positions: PostgresPositions;
   private wakeListener: () => void = () => undefined;
   private readonly pollTimer = setInterval(() => {
     this.listen();
     this.wakeListener();
+    this.positions.loadSoon();
   }, POLL_MS).unref();
 
   constructor(
@@ -260,12 +263,14 @@ export class PostgresLog implements SharedLog {
       open('writes', async (connection) => {
         await nodes.recordHeartbeat(connection);
         await connection.listen(this.schema, (payload) => {
+          if (payload === POSITIONS_NOTIFICATION) this.positions.loadSoon();
           if (!nodes.handleNotification(payload)) this.wakeListener();
         });
       }),
     );
 
     this.statements = new Statements(this);
+    this.positions = new PostgresPositions(this.readPool, this.schema);
     nodes.startHeartbeat(this.readPool);
     this.listen();
   }
@@ -306,6 +311,8 @@ export class PostgresLog implements SharedLog {
 
   readonly close = async (): Promise<void> => {
     clearInterval(this.pollTimer);
+    // Their users have been told that this has failed before, and their machines have copies.
+    await this.positions.table.flush().catch(() => undefined);
     await this.nodes.leave(this.readPool);
     await this.writePool.close();
     await this.readPool.close();

@@ -15,11 +15,22 @@ const FORMAT = 1;
 /** Tables with the same columns as `clients`, for the rest of the client table. */
 export const EXTRA_TABLES = ['erased_lines', 'ended_sessions', 'shared_items'] as const;
 
+export const POSITIONS_TABLE = 'positions';
+/** The tables that an older schema may lack. */
+const LATER_TABLES = [...EXTRA_TABLES, POSITIONS_TABLE];
+
 /** Serializes hubs that create tables at the same time. */
 const buildLockSql = (schema: string): string => `select pg_advisory_xact_lock(hashtext('${schema}'))`;
 
-const buildExtraTableSql = (schema: string, table: string): string =>
-  `create table if not exists ${schema}.${table} (like ${schema}.clients including all)`;
+function buildLaterTableSql(schema: string, table: string): string {
+  const create = `create table if not exists ${schema}.${table}`;
+  if (table !== POSITIONS_TABLE) return `${create} (like ${schema}.clients including all)`;
+  // Keys and times are compared byte by byte, as the hub does.
+  return `${create} (
+      name text, entry text collate "C", version bigint not null, read_sequence bigint, read_at text collate "C",
+      done_sequence bigint, done_at text collate "C", primary key (name, entry));
+    create index if not exists positions_version on ${schema}.${table} (version)`;
+}
 
 /**
  * Builds the DDL. The `line` column has type text because it must hold the exact bytes defined in
@@ -44,7 +55,7 @@ const buildSchemaSql = (schema: string, hubId: string, hasSchema: boolean): stri
   create index if not exists clients_version on ${schema}.clients (version);
   create table if not exists ${schema}.nodes (
     id text primary key, version text not null, command_version int not null, address text, seen timestamptz not null);
-  ${EXTRA_TABLES.map((table) => buildExtraTableSql(schema, table)).join(';')};
+  ${LATER_TABLES.map((table) => buildLaterTableSql(schema, table)).join(';')};
   insert into ${schema}.hub (format, id, sequence, digest, clients, command_version)
     values (${FORMAT}, '${hubId}', 0, '${computeEmptyLogDigest(hubId, sha256)}', 0, ${COMMAND_VERSION}) on conflict do nothing;
   commit`;
@@ -94,11 +105,11 @@ export async function lockOutOlderHubs(connection: PgConnection, schema: string)
 export async function addMissingTables(
   connection: PgConnection,
   schema: string,
-  tables: readonly string[] = EXTRA_TABLES,
+  tables: readonly string[] = LATER_TABLES,
 ): Promise<void> {
   for (const table of tables) {
     if (await hasTable(connection, `${schema}.${table}`)) continue;
-    await connection.run(`${buildLockSql(schema)}; ${buildExtraTableSql(schema, table)}`).catch(
+    await connection.run(`${buildLockSql(schema)}; ${buildLaterTableSql(schema, table)}`).catch(
       onHubError((error) => {
         if (!lacksPrivilege(error)) throw error;
         const problem = `The table ${schema}.${table} is missing, and the database user may not create it.`;

@@ -62,7 +62,9 @@ interface CatchUpWaiter {
  * Opens the engine.
  * @throws LogUnreachableError, HubError
  */
-export async function openSharedEngine(options: SharedEngineOptions): Promise<LogEngine> {
+export async function openSharedEngine(
+  options: SharedEngineOptions,
+): Promise<Omit<LogEngine, 'positions' | 'addPositions'>> {
   const { log, processes } = options;
   const engine = new SharedEngine(options);
   const { state, loop } = engine;

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { filesWith } from '../../support/files-with';
 import { commit } from '../../support/git';
 import { hubCommand } from '../../support/hub-log';
 import { operate, projectSession } from '../../support/people';
@@ -434,19 +435,46 @@ function defineTests(deployment: Deployment): void {
     assert.ok(!(await readServed()).includes(LEAK));
   });
 
-  test('tell each user once which of their notes are lost', true, async () => {
-    await share(ada);
-    await reader.print('reply', '1', 'It stays');
-    await backUp();
-    await reader.print('flag', '1', 'wrong', 'The walrus gets in');
-    await reader.print('reply', '1', 'And the otter');
-    await bob.print('sync');
-    const output = await restore('audit log');
-    if (!rewindsDatabase(deployment)) assert.match(output, /Flags, answers and replies .* after the backup are gone/);
+  type Notes = Partial<Record<'notes' | 'replies', { client: string; text: string }[]>>;
+  async function listNotes(): Promise<string[]> {
+    const { notes = [], replies = [] } = (await bob.json<{ entry: Notes }>('show', 'shop/door')).entry;
+    return [...notes, ...replies].map(({ client, text }) => `${client.split('@')[0]}: ${text}`);
+  }
+  const reply = async (folder: Folder, text: string): Promise<string> =>
+    String((await folder.json<{ sequence: number }>('reply', 'shop/door', text)).sequence);
 
-    assert.match(await sync(reader), /lost 2 notes of yours.*flag on "About the door", reply on "About the door"\./);
+  test('get back the later notes in their order once their entry is back, but no erased one', true, async () => {
+    await share(ada);
+    await reply(ada, 'First');
+    await reader.print('flag', 'shop/door', 'wrong', 'It is open');
+    await reply(reader, 'Second');
+    const erased = await reply(reader, LEAK.toUpperCase());
+    await reply(ada, 'Third');
+    await hub.settle();
+    await operate(hub.first, 'redact', erased);
+    await restore('audit log');
+
+    for (const folder of [reader, ada, reader, reader]) assert.doesNotMatch(await sync(folder), /send one again/);
+    assert.deepEqual(await listNotes(), ['cy: It is open', 'ada: First', 'cy: Second', 'ada: Third']);
+    assert.ok(!(await hub.readLog()).includes(LEAK.toUpperCase()));
+    assert.deepEqual(filesWith(path.dirname(reader.cwd), LEAK.toUpperCase()), []);
+  });
+
+  test('tell each user once which of their notes are lost, if nothing knows what was erased', false, async () => {
+    await share(ada);
+    await reply(reader, 'It stays');
+    const erased = await reply(reader, 'The otter');
+    await backUp();
+    await reader.print('retract', erased);
+    await reply(reader, "The walrus' code");
+    await restore('nothing');
+
+    assert.match(await sync(reader), /lost 1 note of yours[^]*ctx reply shop\/door .The walrus/);
     for (const folder of [reader, bob]) assert.doesNotMatch(await sync(folder), /of yours/);
-    assert.doesNotMatch(await readServed(), /walrus gets in|otter/);
+    assert.deepEqual(await listNotes(), ['cy: It stays']);
+    assert.match(await reader.print('status'), /ctx reply shop\/door/);
+    await reply(reader, "The walrus' code");
+    assert.doesNotMatch(await reader.print('status'), /ctx reply shop\/door/);
   });
 
   test("leave an entry its author, even if a teammate's edit is resent first", true, async () => {

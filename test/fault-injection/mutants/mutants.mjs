@@ -810,7 +810,7 @@ export const mutants = [
   {
     name: 'For you: keeps an answer that was read',
     tests: ['test/unit/extension/feed/feed-model.test.ts'],
-    edits: [['FeedModel.markAnswersRead', 'matches.map(getAnswerKey)', '[]']],
+    edits: [['FeedModel.findReadMoves', 'select(answers)', '[]']],
   },
   {
     name: "What's New: says that the user is caught up beside an open flag",

@@ -118,7 +118,7 @@ const MUTANTS = [
     name: 'a note on a later entry is lost',
     tests: REPLACED,
     grep: 'give back',
-    edits: [['storeLaterNotes', 'await storeMissingVersions(log, later, entryKey(name));', '']],
+    edits: [['storeLaterNotes', "await storeMissingVersions(log, later, entryKey({ origin, id: ids[0] ?? '' }));", '']],
   },
   {
     name: 'a corrupt note is kept',

@@ -53,13 +53,40 @@ const MUTANTS = [
   {
     name: "a retraction leaves the entry's replies in the log",
     ...ERASURE,
-    edits: [['LogSummary.indexNote', '!isNoteKind(kind)', "!isNoteKind(kind) || kind === 'reply'"]],
+    edits: [['LogSummary.indexNote', 'note === undefined', "note === undefined || note.kind === 'reply'"]],
   },
   {
     name: 'an upgrade keeps the replies of an entry that 0.12.0 has retracted',
     tests: ['test/compat/notes-and-replies.test.ts'],
     grep: 'retracted or hidden without them',
-    edits: [['LeftoverReplies.erase', 'versions.length === 0', 'true']],
+    edits: [['eraseLeftoverReplies', 'versions.length === 0', 'true']],
+  },
+  {
+    name: 'a position covers a new note with an old number',
+    tests: ['test/unit/core/model/entry/positions.test.ts'],
+    edits: [['covers', 'at <= position.at', 'true']],
+  },
+  {
+    name: 'a failed write of positions is forgotten',
+    tests: ['test/unit/hub/store/position-file.test.ts'],
+    edits: [['PositionTable.flush', 'for (const change of changes) addTo(this.unsaved, change);', '']],
+  },
+  {
+    name: 'Done closes a question that has only just arrived',
+    tests: ['test/integration/cli/reading/for-you.test.ts'],
+    grep: 'arrives during --done',
+    edits: [['splitMentions', 'firstUnseen === -1', 'true']],
+  },
+  {
+    name: 'an unhide shows a reply that repeats the hidden text',
+    ...ERASURE,
+    edits: [['planNoteMove', 'reducedText.includes(hiddenLine)', 'false']],
+  },
+  {
+    name: 'a writer resends a reply that an operator has erased',
+    tests: ['test/fault-injection/failure-modes/erasures-after-restore.test.ts'],
+    grep: 'a single hub.*later notes',
+    edits: [['recordLostNotes', 'erasedKeys.has(entryKey(record))', 'false']],
   },
 ];
 

@@ -111,7 +111,7 @@ const MUTANTS = [
     name: 'hides: readers get the reason',
     tests: HIDE_REPORTS,
     grep: 'reported to its author',
-    edits: [['LineReader.filterVisible', 'publicMarks.size === 0', 'true']],
+    edits: [['LineReader.filterVisible', 'this.hiddenEntries.toPublicLines', '']],
   },
   {
     name: 'hides: a teammate is told the reason',
@@ -243,7 +243,7 @@ const MUTANTS = [
     name: "a user isn't told of lost notes",
     tests: RESTORES,
     grep: 'notes are lost',
-    edits: [['describeLostNotes', 'lostNotes.length === 0', 'true']],
+    edits: [['describeLostNotes', 'notes.length === 0', 'true']],
   },
   {
     name: 'a lost entry can be retracted beyond the hourly limit',
@@ -406,7 +406,7 @@ const MUTANTS = [
     name: "an older database's erased entries are served",
     tests: OLDER_DATABASE,
     grep: 'before they serve anyone',
-    edits: [['recover', 'if (mayLackMarks)', 'if (restore !== undefined)']],
+    edits: [['recover', 'else if (mayLackMarks)', 'else if (restore !== undefined)']],
   },
   {
     name: 'several losses: only the last is recorded',

@@ -30,7 +30,7 @@ const SECRET = 'secret';
 interface HubProcess {
   readonly name: string;
   readonly log: SimulatedLog;
-  readonly engine: LogEngine;
+  readonly engine: Omit<LogEngine, 'positions' | 'addPositions'>;
 }
 
 const isDead = ({ log }: HubProcess): boolean => log.isClosed;

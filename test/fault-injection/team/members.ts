@@ -74,7 +74,7 @@ export class Members {
     for (const [name, token] of this.tokens) {
       const expected = this.access.get(name) ?? [];
       const probe = async (node: typeof first) =>
-        (await probeToken(node, token)).filter((permission) => !permission.startsWith('read shop/'));
+        (await probeToken(node, token)).filter((permission) => !/^read (?:shop|web)\//.test(permission));
 
       const found = await probe(first);
       const detail = `${name} has [${found.join(', ')}] instead of [${expected.join(', ')}]`;

@@ -83,13 +83,22 @@ async function playRounds(world: World, seed: number): Promise<void> {
       unhide: () => team.unhide(topic),
     };
     await play(`${author.name} adds ${topic}`, () => team.add(author, topic));
+    const talk = await team.replies.startTalk();
+    await play('replies', async () => {
+      for (const entry of [`shop/${topic}`, talk]) await team.replies.write(teammate, entry);
+    });
     for (const step of before) await play(step, steps[step]);
+    await play('later replies', async () => {
+      await team.replies.write(author, talk, index % 2 === 0 ? 'operator' : 'writer');
+      await team.replies.write(author, talk);
+    });
     await play(kind, () => team.erase(author, topic, kind));
     for (const step of after) await play(step, steps[step]);
     await playOnDatabase('access changes', () => members.change());
     await play(`restore with the audit log: ${auditLog}`, () => team.restore(auditLog));
     await members.check();
     for (const step of later) await play(step, steps[step]);
+    await play('the replies return', () => team.replies.checkNoneIsLost([ada, bob]));
     await playOnDatabase('access changes after the loss', () => members.change());
     await playOnDatabase('the other hub returns', () => world.hub.startMissing());
   }

@@ -13,6 +13,7 @@ import { succeeded } from '../../support/projects';
 import type { RestoreOptions } from '../../support/restorable-hub';
 import type { Access, Members } from './members';
 import { FOLDERS } from './model';
+import { type KnownReplies, Replies } from './replies';
 import { pull } from './repository';
 import { findTopic, formatBody, formatTitle, getFile, KINDS, readTexts, splitAtHeadings, type Topic } from './texts';
 import { expectThat } from './violation';
@@ -33,6 +34,7 @@ interface Erasure {
 interface Copy {
   readonly file: string;
   readonly erasures: ReadonlySet<Erasure>;
+  readonly replies: KnownReplies;
   readonly access: Access;
 }
 
@@ -54,6 +56,7 @@ function readFiles(folder: string): (readonly [string, Buffer])[] {
 }
 
 export class RestoredTeam {
+  readonly replies: Replies;
   /** The erasures that no person has undone. */
   private erasures: readonly Erasure[] = [];
   private knownErasures = new Set<Erasure>();
@@ -67,7 +70,9 @@ export class RestoredTeam {
   constructor(
     private readonly world: World,
     private readonly members: Members,
-  ) {}
+  ) {
+    this.replies = new Replies(world, () => this.readServed());
+  }
 
   /** Returns the versions that a reader gets: those of a topic, or all of them. */
   async readServed(topic?: Topic) {
@@ -83,7 +88,7 @@ export class RestoredTeam {
   }
 
   private describeCopy(file: string): Copy {
-    return { file, erasures: new Set(this.knownErasures), access: this.members.access };
+    return { file, erasures: new Set(this.knownErasures), replies: this.replies.known, access: this.members.access };
   }
 
   private copyLog(): Copy {
@@ -131,6 +136,8 @@ export class RestoredTeam {
 
   async erase(folder: Folder, topic: Topic, kind: Erasure['kind']): Promise<void> {
     const before = listWords(await this.readServed(topic));
+    // A teammate's version may outlast a retraction, and keep its replies.
+    if (kind !== 'retract') before.push(...this.replies.listWords(topic));
     succeeded(
       await (kind === 'retract' ? this.world.ctx(folder, [kind, topic]) : this.world.operate(kind, `shop/${topic}`)),
     );
@@ -192,6 +199,7 @@ export class RestoredTeam {
     const { hub, transcript } = this.world;
     transcript.push(await hub.restore(this.backup.file, { auditFile: log?.file, startsOnlyFirst: true, ...options }));
     this.members.goBack(this.backup.access, log?.access);
+    this.replies.goBack(this.backup.replies, log?.replies);
     this.unhiddenWords.clear();
     this.knownErasures = new Set([...this.backup.erasures, ...(log?.erasures ?? [])]);
     // An operator's erasure that nobody knows of any more is over.
@@ -200,6 +208,7 @@ export class RestoredTeam {
 
   async checkErasures(): Promise<void> {
     const served = listWords(await this.readServed());
+    this.replies.check(served);
     for (const { kind, topic, words } of this.listKnownErasures()) {
       const leakedWords = served.filter((word) => words.includes(word));
       expectThat(leakedWords.length === 0, `8: text is back after a ${kind}`, `${topic} ${leakedWords.join()}`);

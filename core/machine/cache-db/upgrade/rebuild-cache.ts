@@ -103,6 +103,11 @@ export function rebuildCache(sql: Sqlite, version: number, statements: string): 
   dropAllBut(sql, version < SHARED_VERSION ? [] : KEPT_TABLES);
   if (version === SHARED_VERSION && listNames(sql, 'table').includes('replies'))
     sql.exec('alter table replies add column format text');
+  for (const table of ['notes', 'replies']) {
+    const columns = sql.all('select name from pragma_table_info(?)', table).map(({ name }) => name);
+    if (columns.length > 0 && !columns.includes('is_resent'))
+      sql.exec(`alter table ${table} add column is_resent integer`);
+  }
   sql.exec(statements);
 
   if (version === SHARED_VERSION) {

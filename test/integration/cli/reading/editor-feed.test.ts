@@ -331,7 +331,7 @@ story("the editor's feed and Projects view", () => {
       await output(web, 'sync');
       const loads = mock.method(CachedVersions.prototype, 'loadVersions');
 
-      const { mentioned } = await loadForYou(open(), { after: { upTo: 0, beyond: [] }, limit: 1 });
+      const { mentioned } = await loadForYou(open(), { limit: 1 });
       const loadedIds = [...new Set(loads.mock.calls.map((call) => call.arguments[0].entry.id))];
       assert.deepEqual([mentioned.map(({ entry }) => entry.id), loadedIds], [['fourth'], ['fourth', 'third']]);
     });

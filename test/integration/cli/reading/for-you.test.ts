@@ -4,13 +4,15 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { DAY_MS } from '../../../../core/base/units';
+import { sendPositions } from '../../../../core/client/cache/position-exchange';
 import { createUnsubscribedCache } from '../../../../core/client/cache/project-cache';
 import { Catalog } from '../../../../core/client/catalog/catalog';
 import { loadUserFeed } from '../../../../core/client/catalog/user-feed';
 import { projectPaths } from '../../../../core/client/project/project-directory';
 import { requireConnection, writeConnection } from '../../../../core/client/state/connection-file';
 import { withSession } from '../../../../core/client/transport/hub-session';
-import { MAX_DONE_MENTIONS, type MentionId } from '../../../../core/model/entry/done-mentions';
+import type { MentionId } from '../../../../core/model/entry/done-mentions';
+import { MAX_CONVERSATIONS } from '../../../../core/model/entry/positions';
 import { FOR_YOU_PATH, type ForYouList } from '../../../../core/model/protocol/web-api';
 import { filesWith } from '../../../support/files-with';
 import { type HubProcess, startHub } from '../../../support/hub-process';
@@ -35,7 +37,11 @@ import { visitPage } from '../../../support/web-ui-client';
 interface Feed {
   readonly mentions: readonly {
     readonly number: number;
-    readonly mentions: readonly { readonly text: string; readonly in: string; readonly unread: boolean }[];
+    readonly mentions: readonly (MentionId & {
+      readonly text: string;
+      readonly in: string;
+      readonly unread: boolean;
+    })[];
   }[];
   readonly replies: readonly { readonly replies: readonly { readonly text: string }[] }[];
 }
@@ -153,7 +159,7 @@ describe('For you', function () {
     const file = path.join(folder, fs.readdirSync(folder).find((name) => name.endsWith('.json')) ?? '');
     fs.writeFileSync(file, JSON.stringify({ format: 1, marks: { ' ': { upTo: 0, beyond: ['shop/read'] } } }));
     assert.deepEqual(await listOpen(eve), ['@eve, two.']);
-    assert.match(fs.readFileSync(file, 'utf8'), /"doneMark"/, 'the first load stores the converted mark');
+    assert.match(fs.readFileSync(file, 'utf8'), /"hasPositions"/, 'the first load stores the converted mark');
 
     if (hasTerminal) await eve.look('feed');
     await eve.print('sync');
@@ -186,23 +192,72 @@ describe('For you', function () {
     assert.match(output, /^Done with #\d+: Entry asks\nNo mention waits for you on #\d+: Entry tells\n$/);
   });
 
-  it('keeps a mention open while the list of what is done fills up, and says when it is full', async () => {
+  it('prints a question that arrives during --done, and leaves it open', async () => {
+    const ivo = await join(hub, 'ivo', 'yard');
+    await share(ada, 'gate', '@ivo, is it shut?');
+    await ivo.print('sync');
+    await ada.print('reply', 'gate', '@ivo, and is it locked?');
+    assert.match(await ivo.print('feed', '--done', 'shop/gate'), /^Done with.*\n.*stays open[^]*is it locked/);
+    assert.deepEqual(await listOpen(ivo), ['@ivo, and is it locked?']);
+    await ivo.print('feed', '--done', 'shop/gate');
+    assert.deepEqual(await listOpen(ivo), []);
+  });
+
+  it('has the same replies in a browser and on each machine, until one of them shows them (needs a terminal)', async function () {
+    if (!hasTerminal) this.skip();
+    const laptop = await join(hub, 'oda', 'farm');
+    const desktop = await join(hub, 'oda', 'farm');
+    await share(laptop, 'hens', 'They lay.');
+    const { token, trust } = await requireConnection(projectPaths(laptop.cwd), laptop.env);
+    const page = await visitPage(hub.address, token, trust);
+    const loadRows = async () => ((await page.get(FOR_YOU_PATH)).body as ForYouList).rows;
+    for (const machine of [laptop, desktop]) await machine.look('feed');
+
+    await ada.print('reply', 'farm/hens', 'How many?');
+    await until('the hub has indexed it', async () => (await loadRows()).length === 1);
+    await laptop.look('feed');
+    await until('the browser knows', async () => (await loadRows()).length === 0);
+    assert.deepEqual(await listReplies(desktop), []);
+
+    // Writing isn't reading, on any surface.
+    await ada.print('reply', 'farm/hens', 'And ducks?');
+    await laptop.print('reply', 'hens', 'Ten.');
+    await until('the hub has indexed it', async () => (await loadRows()).length === 1);
+    assert.deepEqual(await listReplies(desktop), ['And ducks?']);
+    const positions = (await loadRows()).map(({ key, position }) => ({ entry: key, read: position }));
+    await withSession(projectSession(desktop, 'farm'), (session) =>
+      session.request({ kind: 'positions_add', positions }, 'positions_added'),
+    );
+    assert.deepEqual(await listReplies(laptop), []);
+  });
+
+  it('takes Done for single mentions, but not for a number with another time', async () => {
+    const wes = await join(hub, 'wes', 'mine');
+    await share(ada, 'coal', '@wes, any left?');
+    await ada.print('reply', 'coal', '@wes, or gold?');
+    const [inText, inReply] = (await readMentions(wes)).map(({ sequence, at }) => ({ sequence, at }));
+    const sendDone = (mention: MentionId = assert.fail()) =>
+      withSession(projectSession(wes, 'mine'), (session) =>
+        session.request({ kind: 'mentions_done', done: { mentions: [mention] } }, 'mentions_done'),
+      );
+    await sendDone(inReply && { ...inReply, at: new Date().toISOString() });
+    await sendDone(inText);
+    assert.deepEqual(await listOpen(wes), ['@wes, or gold?']);
+    await sendDone(inReply);
+    assert.deepEqual(await listOpen(wes), []);
+  });
+
+  it('keeps a mention open while the list of conversations fills up, and says when it is full', async () => {
     const uma = await join(hub, 'uma', 'den');
     await share(ada, 'waits', '@uma, still there?');
-    const at = new Date().toISOString();
-    const sendDone = (mentions: readonly MentionId[]) =>
-      withSession(projectSession(uma, 'den'), (session) =>
-        session.request({ kind: 'mentions_done', done: { mentions } }, 'mentions_done'),
-      );
-    const later = Array.from({ length: MAX_DONE_MENTIONS + 1 }, (_, index) => ({ sequence: 10_000 + index, at }));
-    await sendDone(later.slice(0, 1));
-    await sendDone(later.slice(1));
+    const read = { sequence: 10_000, at: new Date().toISOString() };
+    const positions = Array.from({ length: MAX_CONVERSATIONS }, (_, index) => ({ entry: `shop/e${index}`, read }));
+    await withSession(projectSession(uma, 'den'), (session) => sendPositions(session, positions));
     assert.deepEqual(await listOpen(uma), ['@uma, still there?']);
 
-    await assert.rejects(sendDone(later.slice(0, 1)), { code: 'too_large' });
     const { code, stderr } = await uma.run('feed', '--done', 'shop/waits');
     assert.notEqual(code, 0);
-    assert.match(stderr, /2,000 newer items/);
+    assert.match(stderr, /2,000 newer conversations/);
     await uma.print('reply', 'shop/waits', 'Yes.');
     assert.deepEqual(await listOpen(uma), []);
   });

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
+import { UNDO_MS } from '../../../../core/model/entry/positions';
 import type { ReceivedView } from '../../../../core/reading/view/entry-view';
 import { describeNews, findCaveat } from '../../../../extension/feed/feed-event';
 import { describeFilter, SHOW_ALL } from '../../../../extension/feed/feed-filter';
@@ -9,9 +10,11 @@ import { UNREAD_GROUP } from '../../../../extension/feed/feed-groups';
 import { type EntryRow, FeedModel, WHOLE_FEED } from '../../../../extension/feed/feed-model';
 import { EMPTY_PAGE, type FeedPage } from '../../../../extension/feed/feed-page';
 import { GroupStates } from '../../../../extension/feed/group-states';
+import { PendingMoves } from '../../../../extension/feed/pending-moves';
 import { createPeriodFinder } from '../../../../extension/feed/relative-time';
 
 const READER = { project: 'shop', client: 'ida@laptop', followedProjects: [], changedRules: [] };
+const AT = '2026-03-01T10:00:00.000Z';
 const NOTHING_READ = { mark: { upTo: 0, beyond: [] }, reader: READER };
 
 function entry(sequence: number, more: Partial<ReceivedView> = {}): ReceivedView {
@@ -210,12 +213,12 @@ describe('feed model', () => {
       note: '',
       client: '',
       sequence: 6,
-      at: '',
+      at: AT,
     } as const;
     const model = new FeedModel(10);
     const mentioned = [taskMention, mention, flagged].map((asking) => ({
       entry: asking,
-      mentions: [{ sequence: asking.sequence, at: '', name: 'ada', client: 'bob@desk', versionIds: [asking.id] }],
+      mentions: [{ sequence: asking.sequence, at: AT, name: 'ada', client: 'bob@desk', versionIds: [asking.id] }],
     }));
     model.setReadState('a', { ...NOTHING_READ, mentioned, answers: [answer], flags: [flagged] });
     model.setPage('a', page([flagged, answered, plain, mention, taskMention]));
@@ -224,19 +227,21 @@ describe('feed model', () => {
     assert.deepEqual([listShown(model), model.countUnread()], [[3], 1]);
     const listUnread = () => model.forYouRows.filter(({ unread }) => unread).map((row) => row.entry.sequence);
     model.markRead([taskMention]);
+    model.applyMoves(model.findReadMoves([taskMention]));
     assert.deepEqual(listUnread(), [4, 2, 1]);
     model.markReadUpTo('a', 5);
+    model.applyMoves(model.findReadMoves([mention, flagged]));
     assert.deepEqual([listUnread(), listForYou()], [[2], ['mention 5', 'mention 4', 'answer 2', 'flag 1']]);
-    for (const asking of [taskMention, mention, flagged]) assert.equal(model.markDone(asking).size, 1);
+    for (const asking of [taskMention, mention, flagged]) model.applyMoves(model.findDoneMoves(asking));
     assert.deepEqual(listForYou(), ['answer 2', 'flag 1']);
-    model.markAnswersRead([answered]);
+    model.applyMoves(model.findReadMoves([answered]));
     assert.deepEqual(listForYou(), ['flag 1']);
   });
 
   it('lists an entry with replies once, also if it is flagged, until the last of them is read', () => {
     const [flagged, plain] = [entry(1), entry(2)] as const;
     const reply = (sequence: number) =>
-      ({ sequence, kind: 'reply', client: 'bob@desk', at: '', text: 'Yes', isOpen: false }) as const;
+      ({ sequence, kind: 'reply', client: 'bob@desk', at: AT, text: 'Yes', isOpen: false }) as const;
     const replied = [
       { entry: plain, replies: [reply(4), reply(5)] },
       { entry: flagged, replies: [reply(3)] },
@@ -246,10 +251,45 @@ describe('feed model', () => {
     model.setPage('a', page([flagged, plain]));
     const listForYou = () => model.forYouRows.map((row) => `${row.concern?.kind} ${row.replies?.length ?? 0}`);
     assert.deepEqual([listForYou(), model.countUnread()], [['reply 2', 'flag 1'], 0]);
-    model.markAnswersRead([plain, flagged], 4);
+    model.applyMoves(model.findReadMoves([plain, flagged], 4));
     assert.deepEqual(listForYou(), ['reply 1', 'flag 0']);
-    model.markAnswersRead([plain]);
+    model.applyMoves(model.findReadMoves([plain]));
     assert.deepEqual(listForYou(), ['flag 0']);
+  });
+
+  it('shows Done at once and stores it ten seconds later, unless it is undone or the window closes', async () => {
+    const asking = entry(1);
+    const mention = (sequence: number) => ({ sequence, at: AT, name: 'ada', client: 'bob@desk' });
+    const model = new FeedModel(10);
+    const load = (...sequences: number[]) =>
+      model.setReadState('a', { ...NOTHING_READ, mentioned: [{ entry: asking, mentions: sequences.map(mention) }] });
+    const listOpen = () => model.forYouRows.flatMap((row) => row.mentions?.map(({ sequence }) => sequence));
+    const saved: unknown[] = [];
+    const pending = new PendingMoves(model, () => undefined, assert.ifError);
+    const markDone = () =>
+      pending.add([model.findDoneMoves(asking)], (moves) => {
+        model.applyMoves(moves);
+        saved.push(moves.get('a')?.[0]?.done?.sequence);
+        return Promise.resolve();
+      });
+
+    mock.timers.enable({ apis: ['setTimeout'] });
+    try {
+      load(1);
+      const undone = markDone();
+      assert.deepEqual([listOpen(), await undone.undo(), listOpen()], [[], true, [1]]);
+      const done = markDone();
+      load(1, 2);
+      mock.timers.tick(UNDO_MS - 1);
+      assert.deepEqual([listOpen(), saved], [[2], []]);
+      mock.timers.tick(1);
+      assert.deepEqual([await done.undo(), listOpen(), saved], [false, [2], [1]]);
+      markDone();
+      await pending.flush();
+      assert.deepEqual([listOpen(), saved], [[], [1, 2]]);
+    } finally {
+      mock.timers.reset();
+    }
   });
 
   it('lists a mention above any number of replies', () => {

@@ -19,7 +19,7 @@ describe('FM-69: commands that restrict nothing', () => {
     const harmlessKinds = kinds.filter(
       (kind) => !['mark', 'mirror_pass', 'renew'].includes(kind) && isHarmless({ kind }),
     );
-    assert.deepEqual(harmlessKinds, ['publish', 'checkout', 'seen', 'mentions_done', 'job', 'mirror_claim']);
+    assert.deepEqual(harmlessKinds, ['publish', 'checkout', 'seen', 'positions', 'job', 'mirror_claim']);
   });
 
   it('include the marks that withhold no text', () => {

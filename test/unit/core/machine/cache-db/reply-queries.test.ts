@@ -8,8 +8,8 @@ import type { Sqlite } from '../../../../../core/machine/database/sqlite';
 import { removeTempDirs, tempDir } from '../../../../support/processes';
 
 const REPLY_COUNT = 1_200;
-const READER = { client: 'ada@laptop', names: [], projects: [], done: { mentions: [] } };
-const RANGE = { afterSequence: 0, readSequences: [], since: '' };
+const READER = { client: 'ada@laptop', names: [], projects: [], positions: [] };
+const RANGE = { afterSequence: 0, since: '' };
 
 describe('the versions that may have replies for a user', () => {
   after(removeTempDirs);
@@ -25,7 +25,7 @@ describe('the versions that may have replies for a user', () => {
       for (let sequence = 1; sequence <= REPLY_COUNT; sequence++) {
         const id = `e-${sequence}`;
         sql.run(
-          `insert into replies values (?, '', 'shop', ?, 'decision', 'bob@desk', 'bob', '', 'Yes', null)`,
+          `insert into replies values (?, '', 'shop', ?, 'decision', 'bob@desk', 'bob', '', 'Yes', null, null)`,
           sequence,
           id,
         );

@@ -1,13 +1,12 @@
 /** When a mention in an entry's text asks its user, and when it asks again. */
 
 import assert from 'node:assert/strict';
-import { NOTHING_DONE } from '../../../../../core/model/entry/done-mentions';
 import { findTextMention, isMentionOpen } from '../../../../../core/model/lifecycle/audience';
 import type { Lifecycle, Version } from '../../../../../core/model/lifecycle/lifecycle';
 import { recordContent } from '../../../../support/record-content';
 
 const AT = '2026-03-01T10:00:00.000Z';
-const BOB = { client: 'bob-king@desk', names: ['bob-king', 'bob'], done: NOTHING_DONE, projects: [] };
+const BOB = { client: 'bob-king@desk', names: ['bob-king', 'bob'], projects: [] };
 
 const toVersion = (content: string, index: number, more = {}): Version => ({
   ...{ origin: 'shop', type: 'decision', id: `v${index}`, sequence: index + 1, client: 'ada@laptop', content },
@@ -53,8 +52,17 @@ describe('a mention in an edited entry', () => {
 
   it('stays done if Done was stored for a later version', () => {
     const mention = findAfterEdit('@bob, right?\n\n@ada call', '@bob, right?\n\n@ada write') ?? assert.fail();
-    assert.equal(isMentionOpen(mention, 0, BOB), true);
-    assert.equal(isMentionOpen(mention, 0, { ...BOB, done: { mentions: [{ sequence: 2, at: AT }] } }), false);
+    assert.equal(isMentionOpen(mention, [], {}), true);
+    assert.equal(isMentionOpen(mention, [], { done: { sequence: 2, at: AT } }), false);
+  });
+});
+
+describe('a mention that a restore has lost, and its writer has resent', () => {
+  const mention = { sequence: 9, at: AT, isResent: true, name: 'bob', client: 'ada@laptop' } as const;
+
+  it('stays done, but is not closed by Done for a later one', () => {
+    const isOpen = (at: string): boolean => isMentionOpen(mention, [], { done: { sequence: 5, at } });
+    assert.deepEqual([isOpen(AT), isOpen('2026-03-02T10:00:00.000Z')], [false, true]);
   });
 });
 

@@ -1,0 +1,107 @@
+/**
+ * The notes that the audit log has, and that the log has lost. The hub takes back only these, because only of these does
+ * it know whether they were erased. The list is a shared item, so it reaches every node of a later cluster.
+ */
+
+import * as z from 'zod';
+import { ENTRY_TYPES, entryKey, FLAG_KINDS } from '../../core/model/entry/entry';
+import { decodeMark } from '../../core/model/entry/mark-form';
+import type { AuditLine } from '../../core/model/protocol/responses';
+import { MARK_STATE, NOTE_STATE } from '../monitoring/audit-log';
+import { findSharedItem } from '../state/shared-items';
+import { type LogLine, parseStoredEntry } from '../store/log-reader';
+import { type AuditHistory, getTextField } from '../store/replay/audit-history';
+import type { LogEngine } from './log-engine';
+import { toNoteLine } from './log-summary';
+import { updateSharedItem } from './shared-store';
+
+const LOST_NOTES_KEY = 'lost notes';
+
+/** All of a note but its text. */
+const recordSchema = z.object({
+  id: z.string(),
+  origin: z.string(),
+  client: z.string(),
+  kind: z.enum([...FLAG_KINDS, 'unflagged', 'reply']),
+  format: z.literal('markdown').exactOptional(),
+  first_at: z.string(),
+  entry_origin: z.string(),
+  entry_type: z.enum(ENTRY_TYPES),
+  entry_id: z.string(),
+});
+export type NoteRecord = Readonly<z.infer<typeof recordSchema>>;
+
+export interface LostNote extends NoteRecord {
+  readonly is_erased?: true;
+}
+
+/** @returns undefined for any other line, and for a mark that only restates an erased note */
+export function toNoteRecord(line: LogLine): NoteRecord | undefined {
+  const stored = line.type === 'mark' ? parseStoredEntry(line) : undefined;
+  if (stored?.mark === undefined || stored.mark.restates !== undefined) return undefined;
+  const mark = decodeMark(stored.mark);
+  const note = toNoteLine(stored, mark);
+  if (note === undefined) return undefined;
+
+  const { id, origin, client, kind, at, entry } = note;
+  const target = { entry_origin: entry.origin, entry_type: entry.type, entry_id: entry.id };
+  return { id, origin, client, kind, ...(mark.format && { format: mark.format }), first_at: at, ...target };
+}
+
+/** An item is immutable, and every new note is looked up in it. */
+const notesByItem = new WeakMap<object, ReadonlyMap<string, LostNote>>();
+
+/** @returns the notes by their IDs. Some may have returned since. */
+export function readLostNotes({ clients }: Pick<LogEngine, 'clients'>): ReadonlyMap<string, LostNote> {
+  const item = findSharedItem(clients.table, LOST_NOTES_KEY);
+  if (item === undefined) return new Map();
+  const notes = notesByItem.get(item) ?? new Map((item.value as readonly LostNote[]).map((note) => [note.id, note]));
+  notesByItem.set(item, notes);
+  return notes;
+}
+
+/** Adds to the list. A note that it has as erased stays erased. */
+export async function addLostNotes(engine: LogEngine, newNotes: readonly LostNote[]): Promise<void> {
+  await updateSharedItem(engine, LOST_NOTES_KEY, (value) => {
+    const notes = new Map(readLostNotes(engine));
+    const additions = newNotes.filter(
+      ({ id, is_erased }) => !notes.has(id) || (is_erased && !notes.get(id)?.is_erased),
+    );
+    for (const note of additions) notes.set(note.id, note);
+    return additions.length === 0 ? value : [...notes.values()];
+  });
+}
+
+/** Returns the time of the last line that may stand for an erasure of which the audit log has no record. */
+function findLastDoubt({ lines, corruptLines }: AuditHistory): string {
+  const isUnrecorded = (line: AuditLine): boolean =>
+    line.event === 'mark' && line['mark'] === 'redacted' && line['recorded'] === undefined;
+  const times = [...lines.filter(isUnrecorded), ...corruptLines].map(({ at }) => at);
+  return times.sort().at(-1) ?? '';
+}
+
+/**
+ * Compares the audit log with the log, and lists the notes that their writers may resend.
+ * @returns how many of them aren't erased
+ */
+export async function recordLostNotes(engine: LogEngine, history: AuditHistory): Promise<number> {
+  const lines = history.lines.filter((line) => line['hub'] === engine.hubId);
+  const erasures = lines.filter((line) => line.event === MARK_STATE && line['kind'] === 'erased_note');
+  const erasedKeys = new Set(erasures.flatMap((line) => getTextField(line, 'ids')?.split(' ') ?? []));
+  const storedIds = new Set((await engine.marks()).map(({ id }) => id));
+  const lastDoubt = findLastDoubt(history);
+
+  const notes = new Map<string, LostNote>();
+  for (const line of lines) {
+    const record = line.event === NOTE_STATE ? recordSchema.safeParse(line).data : undefined;
+    if (record === undefined || storedIds.has(record.id)) continue;
+    if (erasedKeys.has(entryKey(record))) notes.set(record.id, { ...record, is_erased: true });
+    else if (line.at > lastDoubt) notes.set(record.id, record);
+  }
+
+  if (notes.size > 0) await addLostNotes(engine, [...notes.values()]);
+  return notes
+    .values()
+    .filter(({ is_erased }) => is_erased !== true)
+    .toArray().length;
+}
