@@ -78,7 +78,7 @@ function describeLaterNotes({ noteCount, lostNoteCount }: Recovery, { lastTime }
       `Clients will resend ${countNotes(lostNoteCount)}. The audit log ends at ${lastTime}, so redact any again that was erased after that.`,
     );
   sentences.push(
-    'If the audit log lacks a later reply, flag or answer, its writer gets its text and how to send it again.',
+    'Of any other later reply, flag or answer, its writer gets the text and the command that sends it again.',
   );
   return `${sentences.join('\n')}\n`;
 }

@@ -1,5 +1,6 @@
 /** Turns what is "For you" into the web UI's rows, one for each entry. */
 
+import { pluralize } from '../../core/base/units';
 import type { EntryReader } from '../../core/machine/cache-db/entry-reader';
 import { selectForYou } from '../../core/machine/cache-db/for-you';
 import type { Sqlite } from '../../core/machine/database/sqlite';
@@ -39,7 +40,9 @@ const toIds = (items: readonly Item[]): MentionId[] =>
 /** @param items an entry's, oldest first. A question is quoted even if other replies have followed it. */
 function toRow(key: string, items: readonly Item[], newest: Item): ForYouRow {
   const mentions = items.filter(({ isMention }) => isMention);
-  const { entry, summary, getQuote } = mentions.at(-1) ?? newest;
+  const { entry, summary, getQuote, sequence } = mentions.at(-1) ?? newest;
+  const otherUnread = items.filter((item) => item.isRead !== true && item.sequence !== sequence);
+  const otherCount = mentions.length === 0 ? 0 : new Set(otherUnread.map((item) => item.sequence)).size;
   return {
     key,
     entry: toEntryLink(entry),
@@ -47,7 +50,8 @@ function toRow(key: string, items: readonly Item[], newest: Item): ForYouRow {
     at: newest.at,
     position: items.reduce(advance, newest),
     unread: items.some(({ isRead }) => isRead !== true),
-    summary,
+    // Done also reads these.
+    summary: otherCount === 0 ? summary : `${summary} (and ${pluralize(otherCount, 'more unread note')})`,
     quote: getQuote(),
     mentions: toIds(mentions),
   };

@@ -22,17 +22,16 @@ export async function loadShownMentions(catalog: Catalog): Promise<ShownMentions
 /**
  * A user who names an entry that this machine never had has seen its first question elsewhere, such as in a chat.
  */
-export async function splitMentions(
+export async function listShownMentions(
   { entry, mentions }: MentionedEntry,
   shown: ShownMentions,
-): Promise<Record<'closed' | 'unseen', readonly Mention[]>> {
+): Promise<readonly Mention[]> {
   const lastSequence = shown.progress?.cursor?.sequence ?? 0;
   // An erasure drops the entries outside the subscription, although they were shown. A restore reuses numbers.
   const isSameLog = shown.progress?.epoch === (await shown.catalog.readSummary())?.progress?.epoch;
   const wasShown = (mention: Mention): boolean =>
     isDone(mention, shown) || (isSameLog && mention.sequence <= lastSequence);
   const firstUnseen = mentions.findIndex((mention) => !wasShown(mention));
-  if (firstUnseen === -1) return { closed: mentions, unseen: [] };
-  const unseen = mentions.slice(firstUnseen);
-  return { closed: mentions.slice(0, entry.number > lastSequence ? 1 : firstUnseen), unseen };
+  if (firstUnseen === -1) return mentions;
+  return mentions.slice(0, entry.number > lastSequence ? 1 : firstUnseen);
 }

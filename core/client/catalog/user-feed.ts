@@ -392,5 +392,5 @@ export const listReadStateFiles = (env: Env, connection: Connection): string[] =
 ];
 
 export { describeLostNotes, listLostNotes } from '../state/kept-notes';
-export { loadShownMentions, type ShownMentions, splitMentions } from './shown-mentions';
+export { listShownMentions, loadShownMentions, type ShownMentions } from './shown-mentions';
 export { claimAnnouncements, KnownArrivals, loadForYou, refreshUnsubscribed, saveDonePositions, saveReadPositions };

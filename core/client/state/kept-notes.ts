@@ -99,7 +99,7 @@ const LOST_NOTE_DAYS = 30;
 /** Lists the notes that a restore has lost lately, and that the user hasn't sent again. */
 export async function listLostNotes(env: Env, user: HubUser): Promise<KeptNote[]> {
   const oldestTime = new Date(Date.now() - LOST_NOTE_DAYS * DAY_MS).toISOString();
-  const notes = await KEPT_NOTES.read(env, user);
+  const notes = (await KEPT_NOTES.read(env, user)).toSorted((a, b) => a.at.localeCompare(b.at));
   return notes.filter(({ lostAt = '', kind, text }) => lostAt > oldestTime && (kind !== 'reply' || text !== ''));
 }
 

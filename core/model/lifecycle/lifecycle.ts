@@ -189,7 +189,7 @@ function describeAuthorship(versions: Versions, shown: Version): LifecycleFields
   const author = hasFirstVersion ? first.client : first.first?.client;
 
   return {
-    ...(number !== undefined && { number, first_id: versions[0].id }),
+    ...(number !== undefined && { number, first_id: (versions[0].first && versions[0].supersedes) ?? versions[0].id }),
     ...(author !== undefined && { author }),
     ...(author !== undefined && isImported(first) && { imported: true }),
     ...(isEdit && client !== undefined && at !== undefined && { edited: { client, at } }),

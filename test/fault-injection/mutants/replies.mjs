@@ -75,7 +75,7 @@ const MUTANTS = [
     name: 'Done closes a question that has only just arrived',
     tests: ['test/integration/cli/reading/for-you.test.ts'],
     grep: 'arrives during --done',
-    edits: [['splitMentions', 'firstUnseen === -1', 'true']],
+    edits: [['listShownMentions', 'firstUnseen === -1', 'true']],
   },
   {
     name: 'an unhide shows a reply that repeats the hidden text',

@@ -115,8 +115,20 @@ describe('taking part with only a browser', function () {
     await page.getByRole('link', { name: /ada mentioned you/ }).click();
     await getText(page, 'do you mind').waitFor();
     await page.getByRole('link', { name: 'For you 2' }).click();
-    await page.getByRole('button', { name: /Done.*Drop the fax/ }).click();
-    await page.getByRole('link', { name: 'For you 1' }).waitFor();
+    for (const [button, count] of [
+      ['Done', 1],
+      ['Undo Done', 2],
+      ['Done', 1],
+    ] as const) {
+      await page.getByRole('button', { name: new RegExp(`^${button}\\s+with Drop the fax`) }).click();
+      await page.getByRole('link', { name: `For you ${count}` }).waitFor();
+    }
+    // Leaving the page sends it at once.
+    await until('the hub has it', async () => {
+      await page.reload();
+      await page.getByRole('link', { name: /ada replied/ }).waitFor();
+      return (await page.getByRole('link', { name: /ada mentioned you/ }).count()) === 0;
+    });
     await page.getByRole('link', { name: /ada replied.*Nobody works/ }).click();
     await page.getByRole('link', { name: 'For you', exact: true }).waitFor();
 

@@ -189,7 +189,7 @@ describe('For you', function () {
     assert.equal((await gil.run('feed', '--done', 'shop/asks', '--since', '1d')).code, 64);
     assert.deepEqual(await listOpen(gil), ['@gil, yes?']);
     const output = await gil.print('feed', '--done', 'shop/asks', 'shop/tells');
-    assert.match(output, /^Done with #\d+: Entry asks\nNo mention waits for you on #\d+: Entry tells\n$/);
+    assert.match(output, /^Done with #\d+: Entry asks\n[^]*yes\?\nNo mention waits for you on #\d+: Entry tells\n$/);
   });
 
   it('prints a question that arrives during --done, and leaves it open', async () => {
@@ -197,9 +197,16 @@ describe('For you', function () {
     await share(ada, 'gate', '@ivo, is it shut?');
     await ivo.print('sync');
     await ada.print('reply', 'gate', '@ivo, and is it locked?');
-    assert.match(await ivo.print('feed', '--done', 'shop/gate'), /^Done with.*\n.*stays open[^]*is it locked/);
+    assert.match(
+      await ivo.print('feed', '--done', 'shop/gate'),
+      /^Done with[^]*is it shut[^]*stays open[^]*is it locked/,
+    );
     assert.deepEqual(await listOpen(ivo), ['@ivo, and is it locked?']);
-    await ivo.print('feed', '--done', 'shop/gate');
+
+    await ivo.print('reply', 'shop/gate', 'Both.');
+    for (const text of ['I object.', '@ivo, sure?']) await ada.print('reply', 'gate', text);
+    await ivo.print('sync');
+    assert.match(await ivo.print('feed', '--done', 'shop/gate'), /^Done with[^]*sure\?[^]*I object/);
     assert.deepEqual(await listOpen(ivo), []);
   });
 

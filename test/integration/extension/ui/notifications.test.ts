@@ -98,7 +98,7 @@ story('notifications', function () {
       return texts.length > 0;
     });
     assert.equal(texts.length, 1);
-    assert.match(texts[0] ?? '', /^ada mentioned you in "Logs rotate": @bob, is .*weekly.*command:/);
+    assert.match(texts[0] ?? '', /^ada mentioned you in "Logs rotate": @bob, is weekly enough\?$/);
   });
 
   it('keeps a mention that was read, until D in any window', async () => {
@@ -111,6 +111,17 @@ story('notifications', function () {
     await kiosk.screenshot('99-read-mention');
     for (const window of [billing, kiosk]) await showsCount(window, 1);
 
+    await kiosk.palette('Close All Editors', 'View');
+    await kiosk.palette('Focus on Feed View');
+    await kiosk.row('Logs rotate').and(kiosk.page.locator('.focused')).waitFor();
+    await kiosk.page.keyboard.press('d');
+    await showsCount(kiosk, 0);
+    await kiosk.toasts('Done with "Logs rotate"').waitFor();
+    await kiosk.screenshot('99-undo-done');
+    await kiosk.page.getByRole('button', { name: 'Undo' }).click();
+    await showsCount(kiosk, 1);
+
+    await kiosk.row('Logs rotate').click();
     await kiosk.palette('Close All Editors', 'View');
     await kiosk.palette('Focus on Feed View');
     await kiosk.row('Logs rotate').and(kiosk.page.locator('.focused')).waitFor();

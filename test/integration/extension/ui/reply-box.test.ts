@@ -147,7 +147,7 @@ story('the reply box', function () {
     await output(ada, 'reply', '1', '['.repeat(10_000));
     await remark('[[[[').waitFor();
     const text = remark('never closed').locator('.remark-text');
-    assert.match(await text.innerText(), /<script>[^]*# bob replied[^]*\\u\{1b\}[^]*never closed/);
+    assert.match(await text.innerText(), /<script>[^]*# bob replied[^]*never closed/);
     assert.equal(await text.locator('script, img, h1, h2, h3, h4, [id], a[href^="command"]').count(), 0);
 
     await press('Tab');

@@ -74,7 +74,7 @@ describe('the news in a chat', () => {
   it('has a new entry, but no task, plain edit or entry from before the chat', async () => {
     await share(ada, 'decision', 'utc', 'Store UTC');
     await share(ada, 'task', 'chore', 'Sweep the floor');
-    await edit(ada, 'Ask @bob.', 'Do ask @bob.');
+    await edit(ada, 'Ask @bob.', 'Ask @bob.\n\nSoon.');
     const { lines, pings } = await readNews();
     assert.deepEqual(lines, ['Decision: Store UTC · shop · shared by ada']);
     assert.deepEqual(pings, []);
@@ -127,7 +127,7 @@ describe('the news in a chat', () => {
 
     await share(ada, 'decision', 'logs', 'Keep logs', '-m', 'Ask @cy about logs.');
     await readNews();
-    await edit(ada, 'Ask @cy about logs.', 'Ask @cy and @bob about logs.');
+    await edit(ada, 'Ask @cy about logs.', 'Ask @cy about logs.\n\nAnd @bob too.');
     await share(ada, 'task', 'renew', 'Renew it, @bob');
     await share(ada, 'task', 'unreadable', 'Only for @dee');
     assert.deepEqual((await readNews()).lines, [
