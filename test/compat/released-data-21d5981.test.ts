@@ -184,7 +184,8 @@ story('data of release 21d5981', () => {
     const hub = await released.startHub('new-hub', 0);
     const imported = await released.hub('new-hub', 'import', released.path('journal.jsonl'), '--json');
     const { stored, refused } = answer(imported.stdout);
-    assert.deepEqual([stored, refused], [10, 2]);
+    assert.deepEqual([stored, refused], [10, 0]);
+    assert.match(imported.stdout, /"notes":\{"stored":1,/);
     await hub.stop();
   });
 

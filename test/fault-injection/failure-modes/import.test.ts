@@ -43,7 +43,8 @@ describe('FM-37: import', () => {
 
     const { stderr } = await hubCommand(await filledData(1), 'import', logFile(hub.dataDir));
     assert.match(stderr, /line 1 was not imported: its text was erased/);
-    assert.match(stderr, /line 4 was not imported: it is a reply, a flag or another mark/);
+    // A hide or an erasure is applied to the file's entries, so it is no line to import.
+    assert.doesNotMatch(stderr, /line 4 /);
   });
 
   it('imports each entry once, whether the hub is running or stopped and the import is repeated or interrupted', async () => {

@@ -165,10 +165,13 @@ export class Driver {
 
   /** Opens a link as if the user had clicked it in another application. */
   async openLink(link: string): Promise<void> {
+    // Only an older VS Code asks first.
+    const question = this.dialog("Allow 'ctx Hub' extension to open this URI?");
+    await this.page.removeLocatorHandler(question);
+    await this.page.addLocatorHandler(question, () => this.clickDialog('Open'));
     await this.palette('Open URL', 'Developer');
-    await this.answer([['URL to open', link]]);
-    await this.dialog("Allow 'ctx Hub' extension to open this URI?").waitFor();
-    await this.clickDialog('Open');
+    // This command passes only the editor's own scheme on to extensions.
+    await this.answer([['URL to open', link.replace(/^vscode:/, 'code-oss:')]]);
   }
 
   /** Opens a workspace file by name. */

@@ -77,7 +77,9 @@ story('rules in each kind of window', function () {
 
   it('asks for trust before it turns a rule off, and then lists the matches', async () => {
     await window.webview.getByText('Turn Off…').click();
-    await window.trustPage.locator('.monaco-button', { hasText: /^Trust$/ }).click();
+    // The newest VS Code asks by itself before it runs a page's command.
+    const trustButton = window.trustPage.locator('.monaco-button', { hasText: /^Trust$/ });
+    await trustButton.or(window.page.getByRole('button', { name: 'Trust Workspace & Continue' })).click();
     // When the trust editor closes, VS Code may focus the rule's page after the prompt has opened.
     await window.webview.getByText('1 match in this project').waitFor();
     await window.page.locator('.quick-input-box input:visible').click();
