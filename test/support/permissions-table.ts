@@ -507,17 +507,14 @@ export function rightsTable(layout: () => Layout): void {
         assert.equal((await page.get('/v1/hub')).status, isOperator ? 200 : 404, folder.person.name);
         if (folder.person.limits.types !== undefined || folder.person.limits.origins !== undefined) continue;
         for (const order of orders) assert.equal(await page.order(order), isOperator ? 200 : 404, folder.person.name);
-        const known = orders.map(({ kind }) => kind);
+        const known = [...orders.map(({ kind }) => kind), 'unhide_notes'];
         for (const [kind, body] of Object.entries(requestsOf('page'))) {
           if (known.includes(kind)) continue;
           assert.equal(await page.order({ kind, ...body }), isOperator ? 400 : 404, `${folder.person.name} ${kind}`);
         }
       }
       const webUiKinds = Object.entries(ADMIN_REQUESTS).flatMap(([kind, { isInWebUi }]) => (isInWebUi ? kind : []));
-      assert.deepEqual(
-        webUiKinds,
-        orders.map(({ kind }) => kind),
-      );
+      assert.deepEqual(webUiKinds, orders.map(({ kind }) => kind).toSpliced(1, 0, 'unhide_notes'));
     });
 
     it('via HTTP', async () => {
@@ -673,7 +670,11 @@ export function rightsTable(layout: () => Layout): void {
         for (const [kind, body] of Object.entries(requestsOf('page'))) {
           const isAccepted = (await page.order({ kind, ...body }, FOR_YOU_PATH)) === 200;
           const mayListUsers = kind === 'user_names' && isWriter && Object.keys(limits).length === 0;
-          assert.equal(isAccepted, kind === 'mentions_done' || mayListUsers, `${name} ${kind}`);
+          assert.equal(
+            isAccepted,
+            ['mentions_done', 'positions_add'].includes(kind) || mayListUsers,
+            `${name} ${kind}`,
+          );
         }
         const url = `${page.headers['origin'] ?? ''}${FOR_YOU_PATH}`;
         const headers = { ...page.headers, 'sec-fetch-site': 'cross-site' };

@@ -50,7 +50,7 @@ function dumpReceived(sql: Sqlite): unknown {
     progress: { epoch, cursor, at, swept, held, archived },
     entries: sql.all("select sequence, supersedes, newest, line from entries where id not like 'adoption:%'"),
     flags: sql.all("select * from flags where id not like '% position'"),
-    notes: hasTable('notes') ? sql.all('select * from notes') : [],
+    notes: hasTable('notes') ? sql.all('select * from notes').map((note) => ({ is_resent: null, ...note })) : [],
     replies: hasTable('replies')
       ? sql.all('select sequence, id, origin, version_id, type, client, person, at, text from replies')
       : [],
@@ -117,7 +117,7 @@ function testRebuilding(this: Mocha.Suite): void {
   this.timeout(120_000);
   after(removeTempDirs);
 
-  // The first release has no database, and the caches of 34b1301 have the current schema.
+  // The first release has no database, and `released-data-newest.test.ts` opens the caches of 34b1301.
   const commits = fs.readdirSync(ARCHIVES).flatMap((name) => /^(?!21d5981|34b1301)\w+(?=\.tar\.gz$)/.exec(name) ?? []);
   for (const commit of commits)
     it(`keeps what ${commit} has received, and is then like a new one`, async () => {
@@ -254,7 +254,7 @@ Das Geheimwort für die Zertifikatsverwaltung ist nicht l&auml;nger\nсисте�
   });
 
   it("change only with the schema's version, because erasing an entry computes them again", () => {
-    assert.deepEqual([CACHE_SCHEMA.version, sha256Hex(buildIndexText(secret).join()).slice(0, 8)], [8, '6e1e3f87']);
+    assert.deepEqual([CACHE_SCHEMA.version, sha256Hex(buildIndexText(secret).join()).slice(0, 8)], [9, '6e1e3f87']);
   });
 }
 
