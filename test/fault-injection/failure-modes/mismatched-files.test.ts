@@ -153,7 +153,7 @@ describe('FM-26: mismatched files', () => {
 
   it('rejects other formats, and explains how to migrate entries from an older one', async () => {
     for (const [name, newest] of [
-      ['meta.json', 3],
+      ['meta.json', 4],
       ['clients.json', 2],
     ] as const) {
       const dataDir = await filledData(1);
