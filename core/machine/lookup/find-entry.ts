@@ -184,8 +184,8 @@ export async function lookUpEntries(
     const heir = candidates.find(({ number }) => String(number) === id);
     const numberMatch =
       matchEntry(candidates, id, ['number'], versions) ?? (heir && (await withNewestVersion(source, heir)).entry);
-    const exactMatch = numberMatch ?? matchEntry(candidates, id, ['id'], versions);
-    if (exactMatch !== undefined && id !== ruleId) return exactMatch;
+    const exactMatch = id === ruleId ? undefined : (numberMatch ?? matchEntry(candidates, id, ['id'], versions));
+    if (exactMatch !== undefined) return exactMatch;
 
     // 2. A rule's name.
     if (ruleId !== undefined) {

@@ -427,7 +427,12 @@ describe('For you', function () {
     });
     await ada.print('reply', 'for-una', '@una, and on Sundays?');
 
-    const { stdout, stderr } = await user.run('feed');
+    // The hub answers with what it has indexed so far, and says so.
+    const readFeed = async () => {
+      const feed = await user.run('feed');
+      return !/indexing/.test(feed.stderr) && feed;
+    };
+    const { stdout, stderr } = await until('the hub has indexed them', readFeed, 60_000);
     assert.match(stdout, /and on Sundays\?/);
     assert.doesNotMatch(stdout, /too long/);
     assert.match(stderr, /too many to fetch/);
