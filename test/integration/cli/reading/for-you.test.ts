@@ -430,7 +430,7 @@ describe('For you', function () {
     // The hub answers with what it has indexed so far, and says so.
     const readFeed = async () => {
       const feed = await user.run('feed');
-      return !/indexing/.test(feed.stderr) && feed;
+      return !feed.stderr.includes('indexing') && feed;
     };
     const { stdout, stderr } = await until('the hub has indexed them', readFeed, 60_000);
     assert.match(stdout, /and on Sundays\?/);
