@@ -1,6 +1,6 @@
 /**
- * The notes that the audit log has, and that the log has lost. The hub takes back only these, because only of these does
- * it know whether they were erased. The list is a shared item, so it reaches every node of a later cluster.
+ * The notes that the audit log has, and that the log has lost. The hub takes back only these, because it can't tell
+ * whether any others were erased. The list is a shared item, so it reaches every node of a later cluster.
  */
 
 import * as z from 'zod';

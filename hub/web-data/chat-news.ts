@@ -220,7 +220,7 @@ class ChatNewsScan {
     });
   }
 
-  /** Unlike under For you, a project's users don't stand in for its mirror, because a chat would ping them all. */
+  /** For you shows a reply on a mirrored entry to all of its project's users. A chat doesn't ping them all. */
   private describeNotes(lifecycle: Lifecycle, newNotes: readonly NoteRow[]): ChatNews[] {
     const entry = toPostedEntry(lifecycle);
     const { author } = lifecycle.fields;

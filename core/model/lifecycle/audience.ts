@@ -135,7 +135,7 @@ export function isMentionOpen(mention: Mention, ownNotes: readonly Place[], { do
   return !isDoneWith(mention, done) && !ownNotes.some(answers);
 }
 
-/** Whether a mention, a reply or an answer is no news. An old one that a restore or an import brings back never is. */
+/** Whether a mention, a reply or an answer counts as read. An old one from a restore or an import always does. */
 export const isRead = (item: Place, { read }: Progress, nowMs: number): boolean =>
   covers(read, item) || (item.isResent === true && item.at < getOldestMentionTime(nowMs));
 

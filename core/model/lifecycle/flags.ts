@@ -64,7 +64,7 @@ export function resolveFlag<V extends FlaggedVersion>(
   const [mark] = marksNewestFirst;
   if (mark?.flag === undefined) return undefined;
   const isBeforeMark = ({ sequence }: V): boolean => sequence <= mark.sequence;
-  // If the flagged version is hidden, the oldest one that readers get stands in for it.
+  // If the flagged version is hidden, use the oldest one that readers get.
   const flaggedVersion = effectiveVersions.findLast(isBeforeMark) ?? versions.findLast(isBeforeMark) ?? versions[0];
 
   const wasConfirmedSince = effectiveVersions.some(

@@ -43,7 +43,7 @@ describe('FM-37: import', () => {
 
     const { stderr } = await hubCommand(await filledData(1), 'import', logFile(hub.dataDir));
     assert.match(stderr, /line 1 was not imported: its text was erased/);
-    // A hide or an erasure is applied to the file's entries, so it is no line to import.
+    // A hide or an erasure is applied to the file's entries, and isn't imported itself.
     assert.doesNotMatch(stderr, /line 4 /);
   });
 
