@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import { HubError } from '../core/base/errors';
 import { ENTRY_TYPES } from '../core/model/entry/entry';
 import { ENTRY_KINDS } from '../core/model/entry/entry-kind';
-import type { CommandContext } from './commands/command-context';
+import type { CommandContext } from './commands/common/command-context';
 import { loadHubBundle } from './common/bundles';
 import { addCommand } from './common/output';
 

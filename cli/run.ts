@@ -8,8 +8,8 @@ import type { ProgramIo } from '../core/base/program-io';
 import { type CommandGroups, printError, createProgram, groupCommands } from '../core/machine/command-line/program';
 import { warnIfHomeIsRelative } from '../core/machine/files/home-warning';
 import { createProcessIo } from '../core/machine/terminal/process-io';
-import type { CommandContext } from './commands/command-context';
-import { SUMMARIES } from './commands/summaries';
+import type { CommandContext } from './commands/common/command-context';
+import { SUMMARIES } from './commands/common/summaries';
 import { loadHubBundle } from './common/bundles';
 import { withGitMemory } from './common/git-memory';
 import { HELP_TOPICS } from './help-topics';
@@ -44,35 +44,35 @@ interface CommandModule {
 
 /** Each module, with the top-level commands that need it. */
 const MODULES: readonly (readonly [words: readonly string[], load: () => Promise<CommandModule>])[] = [
-  [['init'], () => import('./commands/init')],
-  [['add', ...TYPE_COMMANDS], () => import('./commands/add')],
+  [['init'], () => import('./commands/setup/init')],
+  [['add', ...TYPE_COMMANDS], () => import('./commands/add/add')],
   [['add'], () => import('./commands/rules/add-rule-command')],
-  [['edit'], () => import('./commands/edit')],
-  [['withdraw'], () => import('./commands/withdraw')],
-  [['accept'], () => import('./commands/accept')],
-  [['delete'], () => import('./commands/delete')],
-  [['import'], () => import('./commands/import')],
-  [['list', 'show', ...TYPE_COMMANDS], () => import('./commands/list-and-show')],
-  [['history'], () => import('./commands/history')],
-  [['feed'], () => import('./commands/feed')],
-  [['search'], () => import('./commands/search')],
-  [['why'], () => import('./commands/why')],
-  [['task'], () => import('./commands/task-state')],
-  [['reply'], () => import('./commands/reply')],
-  [['retract', 'flag'], () => import('./commands/flag-and-retract')],
-  [['review', 'retire'], async () => ({ addTo: (await import('./commands/review')).addReviewCommand })],
+  [['edit'], () => import('./commands/changes/edit')],
+  [['withdraw'], () => import('./commands/changes/withdraw')],
+  [['accept'], () => import('./commands/changes/accept')],
+  [['delete'], () => import('./commands/changes/delete')],
+  [['import'], () => import('./commands/add/import')],
+  [['list', 'show', ...TYPE_COMMANDS], () => import('./commands/reading/list-and-show')],
+  [['history'], () => import('./commands/reading/history')],
+  [['feed'], () => import('./commands/feed/feed')],
+  [['search'], () => import('./commands/reading/search')],
+  [['why'], () => import('./commands/reading/why')],
+  [['task'], () => import('./commands/changes/task-state')],
+  [['reply'], () => import('./commands/feed/reply')],
+  [['retract', 'flag'], () => import('./commands/changes/flag-and-retract')],
+  [['review', 'retire'], async () => ({ addTo: (await import('./commands/changes/review')).addReviewCommand })],
   [['rules'], () => import('./commands/rules/rules-command')],
   [['check'], () => import('./commands/rules/check-command')],
   [['ci'], () => import('./commands/ci/ci-command')],
-  [['open'], () => import('./commands/open')],
-  [['agent'], () => import('./commands/agent')],
-  [['join'], () => import('./commands/join')],
+  [['open'], () => import('./commands/reading/open')],
+  [['agent'], () => import('./commands/agents/agent')],
+  [['join'], () => import('./commands/setup/join')],
   [['connection', 'share', 'publish', 'sync', 'listen', 'register'], () => import('./commands/connection/program')],
   [['status'], async () => ({ addTo: (await import('./commands/connection/status')).addStatusCommand })],
-  [['projects'], () => import('./commands/projects')],
-  [['uninstall'], () => import('./commands/uninstall')],
+  [['projects'], () => import('./commands/reading/projects')],
+  [['uninstall'], () => import('./commands/setup/uninstall')],
   [['doctor'], () => import('./doctor/doctor')],
-  [['mcp', 'lsp'], () => import('./commands/mcp-and-lsp')],
+  [['mcp', 'lsp'], () => import('./commands/agents/mcp-and-lsp')],
   // Completion needs every command. An empty word list here causes all modules to be loaded.
   [[], () => import('./completion')],
 ];
@@ -123,7 +123,7 @@ export async function run(argv: readonly string[], io: ProgramIo = createProcess
     // The hub and the MCP server have their own entry points, which print this warning.
     if (commandName !== 'mcp') warnIfHomeIsRelative(io);
     if (commandName === 'merge-file')
-      return (await import('./commands/git-merge-driver')).runMergeDriver(commandArgs, io);
+      return (await import('./commands/setup/git-merge-driver')).runMergeDriver(commandArgs, io);
     if (['status', 'sync', 'doctor'].includes(commandName))
       (await import('../core/client/project/merge-driver-setup')).repairMergeDriver(io.cwd);
     await (await buildProgram(args, context)).parseAsync(args, { from: 'user' });

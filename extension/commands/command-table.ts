@@ -8,36 +8,26 @@ import type { EntryType } from '../../core/model/entry/entry';
 import { parseFieldArguments } from '../common/field-prompts';
 import { pressShiftEnter } from '../common/text-prompt';
 import { type CommandHandler, showInfo, showWarning } from '../common/vscode-helpers';
-import type { SelectedEntry } from '../feed/entry-actions';
-import { findActivePage, showLocalEntry } from '../feed/entry-uri';
-import { SHOW_ALL } from '../feed/feed-filter';
-import type { ImportRow } from '../feed/feed-model';
-import { type GuideAddress, type SelectedGuide, toGuideAddress } from '../feed/guide-uri';
-import type { UnsharedRow } from '../feed/needs-you-items';
-import { type FileAddress, openLinkedFile } from '../feed/page-links';
+import type { SelectedEntry } from '../feed/entries/entry-actions';
+import { findActivePage, showLocalEntry } from '../feed/entries/entry-uri';
+import { SHOW_ALL } from '../feed/model/feed-filter';
+import type { ImportRow } from '../feed/model/feed-model';
+import { type GuideAddress, type SelectedGuide, toGuideAddress } from '../feed/pages/guide-uri';
+import { type FileAddress, openLinkedFile } from '../feed/pages/page-links';
+import type { UnsharedRow } from '../feed/rows/needs-you-items';
 import type { RuleAddress } from '../language/rule-links';
 import type { Project } from '../project/project';
 import type { FileRange } from '../rules/rule-page-html';
 import { openRuleMatch } from '../rules/rule-pages';
-import { setUpAgents } from './agents';
-import { type App, chooseTrustedProject, requireConnected } from './app';
-import { deleteRule, editRule, turnOffRule, turnOnRule } from './change-rule';
-import { compareEntry, showHistory } from './compare-entry';
-import { connectToRemoteHub, connectToLocalHub, ensureConnected, followInvitation, signInAgain } from './connect';
-import { discardDocument, keepDocument, openDocument, shareDocument } from './document-commands';
-import { draftRulesWithAgent } from './draft-rules';
-import { copyGuideLink, copyLink, openGuide, openGuideFolder } from './entry-links';
-import * as feed from './feed-commands';
-import { filterFeed, setProjectHidden } from './filter-feed';
-import { answerFlag, clearFlag, flagEntry } from './flag-commands';
-import * as follow from './follow-rules';
-import { toggleGuideSearch } from './guide-search';
-import * as hub from './hub-commands';
-import { runImport } from './import-entries';
-import { inviteTeammate } from './invite';
-import { markDone } from './mark-done';
-import { mirrorRepository } from './mirror';
-import { newRule, turnIntoRule, turnRowIntoRule } from './new-rule';
+import { setUpAgents } from './agents/agents';
+import { type App, chooseTrustedProject, requireConnected } from './common/app';
+import { answerFlag, clearFlag, flagEntry } from './conversation/flag-commands';
+import { markDone } from './conversation/mark-done';
+import { eraseNote, replyToEntry, showAllNotes } from './conversation/reply-commands';
+import { compareEntry, showHistory } from './entries/compare-entry';
+import { copyGuideLink, copyLink, openGuide, openGuideFolder } from './entries/entry-links';
+import * as feed from './entries/feed-commands';
+import { filterFeed, setProjectHidden } from './entries/filter-feed';
 import {
   acceptEntry,
   deleteEntry,
@@ -47,18 +37,28 @@ import {
   keepEntry,
   retireEntry,
   withdrawDraft,
-} from './own-entries';
-import { removeEntry } from './remove-entry';
-import { eraseNote, replyToEntry, showAllNotes } from './reply-commands';
-import { resolveEntry } from './resolve-entry';
-import { openRule, updateRuleIndexCommand } from './rule-files';
-import { showSearch } from './search';
-import { toggleSemanticSearch } from './semantic-search';
-import { shareAnywhere } from './share-anywhere';
-import { retryPending, shareEdited, shareUnshared, shareUnsharedEntry } from './share-checklist';
-import * as share from './share-commands';
-import { shareRule } from './share-rule';
-import { updateImports } from './stale-imports';
+} from './entries/own-entries';
+import { removeEntry } from './entries/remove-entry';
+import { resolveEntry } from './entries/resolve-entry';
+import { connectToRemoteHub, connectToLocalHub, ensureConnected, followInvitation, signInAgain } from './hubs/connect';
+import * as hub from './hubs/hub-commands';
+import { inviteTeammate } from './hubs/invite';
+import { mirrorRepository } from './hubs/mirror';
+import { runImport } from './import/import-entries';
+import { updateImports } from './import/stale-imports';
+import { deleteRule, editRule, turnOffRule, turnOnRule } from './rules/change-rule';
+import { draftRulesWithAgent } from './rules/draft-rules';
+import * as follow from './rules/follow-rules';
+import { newRule, turnIntoRule, turnRowIntoRule } from './rules/new-rule';
+import { openRule, updateRuleIndexCommand } from './rules/rule-files';
+import { shareRule } from './rules/share-rule';
+import { toggleGuideSearch } from './search/guide-search';
+import { showSearch } from './search/search';
+import { toggleSemanticSearch } from './search/semantic-search';
+import { discardDocument, keepDocument, openDocument, shareDocument } from './sharing/document-commands';
+import { shareAnywhere } from './sharing/share-anywhere';
+import { retryPending, shareEdited, shareUnshared, shareUnsharedEntry } from './sharing/share-checklist';
+import * as share from './sharing/share-commands';
 
 type ProjectCommand = (app: App, project: Project) => unknown;
 

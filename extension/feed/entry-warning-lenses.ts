@@ -13,8 +13,8 @@ import { throttle } from '../common/throttle';
 import { CONTEXT_SELECTOR, isContextFile } from '../common/vscode-helpers';
 import { classifyContextFile } from '../language/context-file';
 import type { WorkspaceProjects } from '../project/projects';
-import type { SourceId } from './entry-actions';
-import { createOpenCommand } from './entry-item';
+import type { SourceId } from './entries/entry-actions';
+import { createOpenCommand } from './rows/entry-item';
 
 const REFRESH_MS = 300;
 

@@ -29,16 +29,16 @@ import { setContext, showError } from '../common/vscode-helpers';
 import { computeFeedState, getCachedNotice, getOfflineReason, isSending } from '../project/connection-status';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
-import type { SourceId } from './entry-actions';
-import { type FeedFilter, SHOW_ALL } from './feed-filter';
-import type { FeedModel, Moves } from './feed-model';
-import { EMPTY_PAGE, type FeedPage, loadFeedPage, loadUnread } from './feed-page';
+import type { SourceId } from './entries/entry-actions';
 import type { FeedView } from './feed-view';
 import { findLivePosition, ForYouNotifier } from './for-you-notifier';
-import { toHiddenRow } from './needs-you-items';
-import { PendingMoves, type Undoable } from './pending-moves';
-import type { LoadedReadState } from './read-state';
-import { type ReadServices, ReadTracker } from './read-tracker';
+import { type FeedFilter, SHOW_ALL } from './model/feed-filter';
+import type { FeedModel, Moves } from './model/feed-model';
+import { EMPTY_PAGE, type FeedPage, loadFeedPage, loadUnread } from './model/feed-page';
+import { PendingMoves, type Undoable } from './model/pending-moves';
+import type { LoadedReadState } from './model/read-state';
+import { type ReadServices, ReadTracker } from './model/read-tracker';
+import { toHiddenRow } from './rows/needs-you-items';
 import { UnsharedSearch, type UnsharedServices } from './unshared-search';
 
 /** The minimum interval between page loads, because a sync can deliver thousands of entries in small batches. */

@@ -9,23 +9,30 @@ import { throttle } from '../common/throttle';
 import { getSetting, setContext } from '../common/vscode-helpers';
 import { type FeedCounts, type FeedState, formatCount, formatFeedCounts } from '../project/connection-status';
 import type { WorkspaceProjects } from '../project/projects';
-import { createDocumentItem, type DocumentRow } from './document-items';
-import type { SelectedEntry } from './entry-actions';
-import { addHover } from './entry-hover';
-import { createEntryItem, createLoadMoreItem } from './entry-item';
-import { describeFilter } from './feed-filter';
-import { FOLDED_TASKS, UNREAD_GROUP } from './feed-groups';
-import { type BurstRow, type EntryRow, FeedModel, type FeedRow, type UnreadGroup, WHOLE_FEED } from './feed-model';
-import { type Group, GroupStates } from './group-states';
-import { type AllImportsRow, createAllImportsItem, createImportItem } from './import-items';
+import type { SelectedEntry } from './entries/entry-actions';
+import { describeFilter } from './model/feed-filter';
+import { FOLDED_TASKS, UNREAD_GROUP } from './model/feed-groups';
+import {
+  type BurstRow,
+  type EntryRow,
+  FeedModel,
+  type FeedRow,
+  type UnreadGroup,
+  WHOLE_FEED,
+} from './model/feed-model';
+import { addHover } from './pages/entry-hover';
+import { createDocumentItem, type DocumentRow } from './rows/document-items';
+import { createEntryItem, createLoadMoreItem } from './rows/entry-item';
+import { type Group, GroupStates } from './rows/group-states';
+import { type AllImportsRow, createAllImportsItem, createImportItem } from './rows/import-items';
 import {
   createSummaryItem,
   createUnsharedItem,
   summarizeRows,
   type SummaryRow,
   type UnsharedRow,
-} from './needs-you-items';
-import { TreeChanges } from './tree-changes';
+} from './rows/needs-you-items';
+import { TreeChanges } from './rows/tree-changes';
 
 /** The minimum interval between redraws. VS Code itself redraws a tree at most every 200 ms. */
 const REDRAW_THROTTLE_MS = 300;

@@ -9,10 +9,10 @@ import { claimAnnouncements } from '../../core/client/catalog/user-feed';
 import { requireConnection } from '../../core/client/state/connection-file';
 import { createAction, getSetting, showInfo } from '../common/vscode-helpers';
 import type { Project } from '../project/project';
-import { toSelectedEntry } from './entry-actions';
-import { findActivePage, parseEntryUri } from './entry-uri';
+import { toSelectedEntry } from './entries/entry-actions';
+import { findActivePage, parseEntryUri } from './entries/entry-uri';
 import { describeMessage, listUnreadMessages, summarizeMessages, type UnreadMessage } from './for-you-notice';
-import type { LoadedReadState } from './read-state';
+import type { LoadedReadState } from './model/read-state';
 
 /** @returns the project's position in the hub's log, or undefined until it has caught up */
 export const findLivePosition = ({ status }: Project): number | undefined =>

@@ -6,9 +6,9 @@ import { markAsRead, markNotesRead } from '../../core/client/catalog/user-feed';
 import { setContext } from '../common/vscode-helpers';
 import type { WorkspaceProjects } from '../project/projects';
 import { findRecord, NO_RECORDS } from '../project/read-records';
-import { findLocalAddress, listCopyTargets } from './entry-actions';
-import { readEntry } from './entry-reader';
-import { ENTRY_SCHEME, type EntryAddress, parseEntryUri } from './entry-uri';
+import { findLocalAddress, listCopyTargets } from './entries/entry-actions';
+import { readEntry } from './entries/entry-reader';
+import { ENTRY_SCHEME, type EntryAddress, parseEntryUri } from './entries/entry-uri';
 import type { FeedController } from './feed-controller';
 
 function listPageUris(tabs: readonly vscode.Tab[]): vscode.Uri[] {

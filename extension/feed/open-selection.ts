@@ -6,11 +6,11 @@ import type { EntryView } from '../../core/reading/view/entry-view';
 import { coalesce } from '../common/coalesce';
 import type { WorkspaceProjects } from '../project/projects';
 import { findRecordInFile } from '../project/record-in-file';
-import type { SourceId } from './entry-actions';
-import { readEntry } from './entry-reader';
-import { ENTRY_SCHEME, parseEntryUri } from './entry-uri';
-import { type GuideAddress, parseGuideUri } from './guide-uri';
+import type { SourceId } from './entries/entry-actions';
+import { readEntry } from './entries/entry-reader';
+import { ENTRY_SCHEME, parseEntryUri } from './entries/entry-uri';
 import type { OpenPages } from './open-pages';
+import { type GuideAddress, parseGuideUri } from './pages/guide-uri';
 
 export interface OpenEntry {
   readonly source: SourceId;

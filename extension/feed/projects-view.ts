@@ -18,12 +18,14 @@ import { getSetting } from '../common/vscode-helpers';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import type { ProjectRecords } from '../project/read-records';
-import type { SourceId } from './entry-actions';
-import { addHover } from './entry-hover';
-import { createEntryItem, createLoadMoreItem, createOpenCommand, toRowLabel } from './entry-item';
+import type { SourceId } from './entries/entry-actions';
 import type { FeedController } from './feed-controller';
-import type { EntryRow, FeedModel } from './feed-model';
 import type { FeedView } from './feed-view';
+import type { EntryRow, FeedModel } from './model/feed-model';
+import type { OpenEntry } from './open-selection';
+import { addHover } from './pages/entry-hover';
+import type { GuideAddress } from './pages/guide-uri';
+import { createEntryItem, createLoadMoreItem, createOpenCommand, toRowLabel } from './rows/entry-item';
 import {
   createGuideItem,
   type FolderRow,
@@ -31,10 +33,8 @@ import {
   type GuideRow,
   GuideRows,
   listFolderRows,
-} from './guide-rows';
-import type { GuideAddress } from './guide-uri';
-import type { OpenEntry } from './open-selection';
-import { TreeChanges } from './tree-changes';
+} from './rows/guide-rows';
+import { TreeChanges } from './rows/tree-changes';
 
 const RELOAD_THROTTLE_MS = 1_000;
 /** Finding the entries that need review scans Git's history, which is slow. */

@@ -11,7 +11,7 @@ import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import type { findUnsharedEntries, UnsharedEntry } from '../share/unshared-entries';
-import { toDraftRow, toUnsharedRow, type UnsharedRow } from './needs-you-items';
+import { toDraftRow, toUnsharedRow, type UnsharedRow } from './rows/needs-you-items';
 
 const SEARCH_THROTTLE_MS = 1_000;
 

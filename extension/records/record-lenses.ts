@@ -3,9 +3,9 @@
 import * as vscode from 'vscode';
 import { withoutIcons } from '../common/safe-text';
 import { toStableCommand } from '../common/stable-command';
-import { type SelectedEntry, toSelectedEntry } from '../feed/entry-actions';
-import { readEntry } from '../feed/entry-reader';
-import { ACTION_COMMANDS, ACTION_TITLES } from '../feed/page-links';
+import { type SelectedEntry, toSelectedEntry } from '../feed/entries/entry-actions';
+import { readEntry } from '../feed/entries/entry-reader';
+import { ACTION_COMMANDS, ACTION_TITLES } from '../feed/pages/page-links';
 import type { WorkspaceProjects } from '../project/projects';
 import { findRecordInFile } from '../project/record-in-file';
 import { describeRecordState, type RecordState } from './record-state';

@@ -1,7 +1,7 @@
 /** Renders changes to rules for review. All of the text is untrusted. Does not import `vscode`. */
 
-import { renderDiff } from '../feed/diff-html';
-import { textToHtml, titleToHtml } from '../feed/page-html';
+import { renderDiff } from '../feed/pages/diff-html';
+import { textToHtml, titleToHtml } from '../feed/pages/page-html';
 import type { ChangeList, RuleTextChange } from './rule-info';
 import { renderNotes } from './rule-page-html';
 

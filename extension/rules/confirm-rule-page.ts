@@ -1,7 +1,7 @@
 /** The pages on which the user reads a rule, or changes to rules, before anything is written or shared. */
 
 import { toTabName } from '../common/safe-text';
-import { textToHtml, titleToHtml } from '../feed/page-html';
+import { textToHtml, titleToHtml } from '../feed/pages/page-html';
 import { renderChanges } from './changes-page-html';
 import type { PromptPage } from './prompt-page';
 import type { ChangeList, NewRulePreview, RulePageData } from './rule-info';

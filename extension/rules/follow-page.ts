@@ -1,6 +1,6 @@
 /** The page on which the user reads a source's rules and chooses which of them to follow. */
 
-import { textToHtml, titleToHtml } from '../feed/page-html';
+import { textToHtml, titleToHtml } from '../feed/pages/page-html';
 import type { MatchList } from '../language/rules/rule-matches';
 import type { PromptPage } from './prompt-page';
 import type { PendingUpdate, SourceOffer } from './rule-info';

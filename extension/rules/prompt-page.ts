@@ -1,7 +1,7 @@
 /** A page that asks the user to confirm something. Only one is open at a time. */
 
 import * as vscode from 'vscode';
-import { toHtmlDocument } from '../feed/page-html';
+import { toHtmlDocument } from '../feed/pages/page-html';
 import { OPEN_MATCH_COMMAND } from './rule-page-html';
 
 type PromptKind = 'follow' | 'update' | 'share' | 'create';

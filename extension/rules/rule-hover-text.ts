@@ -2,7 +2,7 @@
 
 import { escapeInvisible, toPlainTitle } from '../../core/model/entry/untrusted-text';
 import { MAX_RULE_TITLE_LENGTH } from '../../core/rules/base/limits';
-import { sanitizeMarkdown } from '../feed/entry-markdown';
+import { sanitizeMarkdown } from '../feed/pages/entry-markdown';
 import type { RuleDetails } from './rule-info';
 
 /**

@@ -34,7 +34,7 @@ import { hasChecks, hasPatterns, type Rule, RULES_DIR } from '../../core/rules/f
 import { formatRuleEntry } from '../../core/rules/formats/rule-entry';
 import { formatCheckSummary } from '../../core/rules/formats/rule-summary';
 import { findRuleException, type RuleSet } from '../../core/rules/rule-set';
-import { loadReadState } from '../feed/read-state';
+import { loadReadState } from '../feed/model/read-state';
 import type { RuleAddress } from '../language/rule-links';
 import { changeRules, openRuleCheckout } from '../language/rules/change-rules';
 import { findEnclosingProjects } from '../language/rules/document-projects';

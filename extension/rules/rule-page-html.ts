@@ -4,8 +4,8 @@ import path from 'node:path';
 import { pluralize } from '../../core/base/units';
 import { type SummaryField, summarizeRule } from '../../core/rules/formats/summary-fields';
 import type { SummaryText } from '../../core/rules/patterns/pattern-summary';
-import { CONVERSATION_COMMANDS } from '../feed/conversation-html';
-import { codeToHtml, markdownToHtml, textToHtml, titleToHtml, toCommandHref } from '../feed/page-html';
+import { CONVERSATION_COMMANDS } from '../feed/pages/conversation-html';
+import { codeToHtml, markdownToHtml, textToHtml, titleToHtml, toCommandHref } from '../feed/pages/page-html';
 import type { MatchList } from '../language/rules/rule-matches';
 import type { RuleDetails, RulePageData } from './rule-info';
 

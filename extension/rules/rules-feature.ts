@@ -5,7 +5,7 @@ import type { Change, ChangeKind } from '../../core/client/operations/change';
 import type { PlanOf } from '../../core/client/operations/checkout';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { hasRuleFiles } from '../../core/client/rules/has-rule-files';
-import { loadReadState } from '../feed/read-state';
+import { loadReadState } from '../feed/model/read-state';
 import type { LanguageService } from '../language/client';
 import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';

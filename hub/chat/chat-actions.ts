@@ -2,7 +2,7 @@
 
 import * as z from 'zod';
 import { createAction } from '../mirror/mirror-actions';
-import type { ControlAction } from '../server/http-routes';
+import type { ControlAction } from '../server/http/http-routes';
 import { chatSettingsSchema } from '../state/chats';
 import type { ChatAdmin } from './chat-admin';
 

@@ -7,7 +7,7 @@ import { toSingleLine } from '../../core/model/entry/untrusted-text';
 import { isWithin } from '../../core/model/protocol/read-access';
 import { findChat, updateChat } from '../engine/chat-store';
 import { updateSharedItem } from '../engine/shared-store';
-import { canBeMentioned } from '../server/mention-names';
+import { canBeMentioned } from '../server/conversations/mention-names';
 import { type Chat, type ChatSettings, parseChat, type StoredChat, toChatKey } from '../state/chats';
 import { indexUsers } from '../state/user-rows';
 import { type ChatContext, findNews } from './chat-context';

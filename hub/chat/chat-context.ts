@@ -3,7 +3,7 @@
 import type { Logger } from 'pino';
 import type { LinkedHub } from '../../core/model/protocol/entry-link';
 import { toReadFilter } from '../../core/model/protocol/read-access';
-import type { HubContext } from '../server/hub-context';
+import type { HubContext } from '../server/common/hub-context';
 import type { Chat } from '../state/chats';
 import type { ChatNews, LogRange } from '../web-data/chat-news';
 import type { IndexService } from '../web-data/index-service';

@@ -2,7 +2,7 @@
 
 import { getPersonName } from '../../core/model/entry/entry';
 import { listNamesOf } from '../../core/model/entry/mentions';
-import { canBeMentioned, canUserRead } from '../server/mention-names';
+import { canBeMentioned, canUserRead } from '../server/conversations/mention-names';
 import type { Chat } from '../state/chats';
 import type { ClientTable } from '../state/client-table';
 import { indexUsers } from '../state/user-rows';

@@ -3,8 +3,8 @@
 import * as z from 'zod';
 import { parseWithSchema, projectSchema } from '../../core/model/protocol/schemas';
 import { mirrorSettingsSchema } from '../data-dir/mirror-list';
-import type { ControlAction } from '../server/http-routes';
-import { releaseJobHold } from '../server/job-holds';
+import { releaseJobHold } from '../server/entries/job-holds';
+import type { ControlAction } from '../server/http/http-routes';
 import type { MirrorService } from './mirror-service';
 import { toHubError } from './pass-context';
 import { previewRequestSchema } from './preview';

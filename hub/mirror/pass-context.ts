@@ -9,8 +9,8 @@
 import { getErrorMessage, HubError, onHubError } from '../../core/base/errors';
 import { toRemoteId } from '../../core/machine/git/repository-identity';
 import type { Membership, MirrorSettings, StoredMirror } from '../data-dir/mirror-list';
-import type { HubContext } from '../server/hub-context';
-import { createPublisherId, type MirrorAdmin } from '../server/mirror-admin';
+import { createPublisherId, type MirrorAdmin } from '../server/access/mirror-admin';
+import type { HubContext } from '../server/common/hub-context';
 import { type Clones, removeClone } from './clones';
 import type { CallFailure, Remote } from './messages';
 import type { MirrorProcess } from './mirror-process';

@@ -5,7 +5,7 @@
 
 import { HubError } from '../../core/base/errors';
 import type { LineCounts } from '../engine/project-lines';
-import type { HubContext } from '../server/hub-context';
+import type { HubContext } from '../server/common/hub-context';
 import { concatLines, type LogLine } from '../store/log-reader';
 import { listHashGroups } from '../withholding/erased-hashes';
 import { MAX_PROJECT_LOG_BYTES, MIB } from './limits';

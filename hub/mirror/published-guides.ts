@@ -14,7 +14,7 @@ import { getSourcePath } from '../../core/model/fields/parse';
 import { GUIDE_HOLDS } from '../data-dir/guide-holds';
 import type { MirrorSettings, StoredMirror } from '../data-dir/mirror-list';
 import type { GuideStore } from '../guides/guide-store';
-import type { HubContext } from '../server/hub-context';
+import type { HubContext } from '../server/common/hub-context';
 import {
   addHolds,
   ALL_GUIDES,

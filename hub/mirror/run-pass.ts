@@ -14,7 +14,7 @@ import type { PublishedEntry } from '../../core/model/entry/entry';
 import type { Baseline, StoredMirror } from '../data-dir/mirror-list';
 import { markEntries, OPERATOR } from '../engine/mark-entries';
 import type { LineCounts } from '../engine/project-lines';
-import { handlePublish } from '../server/publish';
+import { handlePublish } from '../server/entries/publish';
 import { createOldEpochError } from '../state/mirrors';
 import type { BranchTip, GuideCheck, GuideUpdate, PassReport } from './messages';
 import { changeMirror, findMirror, getRemote, type PassContext, retryWithNewClone, toHubError } from './pass-context';

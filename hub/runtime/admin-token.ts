@@ -11,7 +11,7 @@ import { mintToken } from '../../core/machine/mint-token';
 import { parseToken, splitTrust, type Trust, withTrust } from '../../core/model/protocol/token';
 import { dataFiles } from '../data-dir/data-directory';
 import { readSecret, writeSecret } from '../network/tls-certificate';
-import type { StoredToken } from '../server/authenticator';
+import type { StoredToken } from '../server/common/authenticator';
 
 /** How often to check whether another process has replaced the admin token. */
 const CHECK_INTERVAL_MS = 500;

@@ -15,9 +15,14 @@ import { createMirrorActions } from '../mirror/mirror-actions';
 import type { MirrorService } from '../mirror/mirror-service';
 import { createOrganizationActions } from '../mirror/organization/organization-actions';
 import type { OrganizationService } from '../mirror/organization/organization-service';
-import { ADMIN_REQUESTS, type AdminContext, handleAdminRequest, type HubAdminRequest } from '../server/admin-requests';
-import { LOCAL_OPERATOR } from '../server/authenticator';
-import type { ControlAction } from '../server/http-routes';
+import { LOCAL_OPERATOR } from '../server/common/authenticator';
+import type { ControlAction } from '../server/http/http-routes';
+import {
+  ADMIN_REQUESTS,
+  type AdminContext,
+  handleAdminRequest,
+  type HubAdminRequest,
+} from '../server/sessions/admin-requests';
 import type { AccessChange } from '../state/commands';
 import { isAccessUnconfirmed, listAccess } from '../state/unconfirmed-access';
 import { confirmAccess } from './confirm-access';

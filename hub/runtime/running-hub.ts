@@ -39,7 +39,14 @@ import { findAdvertisedAddresses, findWebAddress } from '../network/advertised-a
 import type { HubKey, OperatorCertificate } from '../network/tls-certificate';
 import { SemanticService } from '../semantic/semantic-service';
 import { removeVectors } from '../semantic/vector-file';
-import { AuditReader, deriveNodeToken } from '../server/audit-reader';
+import { AuditReader, deriveNodeToken } from '../server/access/audit-reader';
+import { ClientAdmin } from '../server/access/client-admin';
+import { LastSeen } from '../server/access/last-seen';
+import { MirrorAdmin } from '../server/access/mirror-admin';
+import { PeopleAdmin } from '../server/access/people-admin';
+import { RequestGate } from '../server/access/request-gate';
+import { SignInCodes } from '../server/access/sign-in-codes';
+import { WebUiSignIn } from '../server/access/web-ui-sign-in';
 import {
   Authenticator,
   findTrustError,
@@ -47,32 +54,29 @@ import {
   type Identity,
   type StoredToken,
   type SessionIdentity,
-} from '../server/authenticator';
-import { ClientAdmin } from '../server/client-admin';
-import { DailyQuota } from '../server/daily-quota';
-import { EntryMarker } from '../server/entry-marker';
-import { Feed } from '../server/feed';
-import { findMentionState } from '../server/for-you';
-import { listHiddenUpdates } from '../server/hide-reports';
-import type { Routes } from '../server/http-routes';
-import type { HubContext } from '../server/hub-context';
+} from '../server/common/authenticator';
+import type { HubContext } from '../server/common/hub-context';
+import { RateLimiter } from '../server/common/rate-limiter';
+import { findMentionState } from '../server/conversations/for-you';
+import { DailyQuota } from '../server/entries/daily-quota';
+import { EntryMarker } from '../server/entries/entry-marker';
+import { Feed } from '../server/entries/feed';
+import { listHiddenUpdates } from '../server/entries/hide-reports';
+import {
+  listReadableArchivedProjects,
+  listReadableMirrors,
+  findReadableHeldFiles,
+} from '../server/entries/readable-mirrors';
+import type { Routes } from '../server/http/http-routes';
+import { proveIdentity } from '../server/http/identity-route';
+import { ReadableImages } from '../server/http/image-routes';
+import { handleSignIn } from '../server/http/sign-in-routes';
+import { WebSignInRoutes } from '../server/http/web-sign-in-routes';
+import { WebUiRoutes } from '../server/http/web-ui-routes';
 import { HubServer } from '../server/hub-server';
-import { proveIdentity } from '../server/identity-route';
-import { ReadableImages } from '../server/image-routes';
-import { LastSeen } from '../server/last-seen';
-import { MirrorAdmin } from '../server/mirror-admin';
-import { PeopleAdmin } from '../server/people-admin';
-import { hasPermission } from '../server/permissions';
-import { RateLimiter } from '../server/rate-limiter';
-import { listReadableArchivedProjects, listReadableMirrors, findReadableHeldFiles } from '../server/readable-mirrors';
-import { RequestGate } from '../server/request-gate';
-import type { SessionContext } from '../server/session';
-import { SessionTable } from '../server/session-table';
-import { SignInCodes } from '../server/sign-in-codes';
-import { handleSignIn } from '../server/sign-in-routes';
-import { WebSignInRoutes } from '../server/web-sign-in-routes';
-import { WebUiRoutes } from '../server/web-ui-routes';
-import { WebUiSignIn } from '../server/web-ui-sign-in';
+import { hasPermission } from '../server/sessions/permissions';
+import type { SessionContext } from '../server/sessions/session';
+import { SessionTable } from '../server/sessions/session-table';
 import { ProviderKeys } from '../sign-in/provider-keys';
 import type { SignInContext } from '../sign-in/sign-in-context';
 import { isRemovedUser } from '../state/user-rows';

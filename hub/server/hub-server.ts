@@ -20,12 +20,12 @@ import {
 import { type Alerts, formatAlert } from '../monitoring/alerts';
 import { getSender, hasProxyAddress, isFromThisMachine } from '../network/origin-guard';
 import { addTls, type Certificate } from '../network/tls-certificate';
-import type { SessionIdentity } from './authenticator';
-import { type RejectionStatus, rejectUnreadable, rejectUpgrade } from './http-responses';
-import { createHttpHandler, type Routes } from './http-routes';
-import { Session, type SessionContext, type SessionPeer } from './session';
-import { SessionSocket } from './session-socket';
-import type { SessionTable } from './session-table';
+import type { SessionIdentity } from './common/authenticator';
+import { type RejectionStatus, rejectUnreadable, rejectUpgrade } from './common/http-responses';
+import { SessionSocket } from './entries/session-socket';
+import { createHttpHandler, type Routes } from './http/http-routes';
+import { Session, type SessionContext, type SessionPeer } from './sessions/session';
+import type { SessionTable } from './sessions/session-table';
 import { UnauthenticatedConnections } from './unauthenticated-connections';
 
 interface HubServerDeps {

@@ -7,20 +7,20 @@ import { LINK_SECRET_PREFIX, SIGN_IN_CODE } from '../../core/model/protocol/brow
 import { INVITATION_PATTERN, isInvitationTo } from '../../core/model/protocol/invitation-link';
 import { getPersonName } from '../../core/model/protocol/roles';
 import { BEHIND_NOTICE, WEB_UI_HOST } from '../../core/model/protocol/web-api';
-import { Icon, Link, formatTime } from './components';
-import { copyLink } from './copy-link';
-import { CloseButton, Dialog } from './dialogs';
-import { EntriesScreen } from './entries';
-import { Facets } from './facets';
-import { forYouCount, ForYouScreen } from './for-you';
-import { formatFolder } from './guide-folder';
-import { HubScreen } from './hub-dashboard';
-import { ProjectHomePane } from './project-home';
-import { ProjectsScreen } from './projects';
-import { RulesScreen } from './rules';
+import { HubScreen } from './admin/hub-dashboard';
+import { Icon, Link, formatTime } from './common/components';
+import { copyLink } from './common/copy-link';
+import { CloseButton, Dialog } from './common/dialogs';
+import { Facets } from './common/facets';
+import { openFragment } from './common/text-anchors';
+import { EntriesScreen } from './entries/entries';
+import { formatFolder } from './guides/guide-folder';
+import { forYouCount, ForYouScreen } from './inbox/for-you';
+import { ProjectHomePane } from './projects/project-home';
+import { ProjectsScreen } from './projects/projects';
+import { RulesScreen } from './rules/rules';
 import { InvitationScreen, LinkScreen, SignIn, SignOutButton, AwaitingApproval } from './sign-in';
-import * as state from './state';
-import { openFragment } from './text-anchors';
+import * as state from './state/state';
 
 /* Layout. */
 

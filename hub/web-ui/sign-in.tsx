@@ -6,8 +6,8 @@ import { useEffect, useRef } from 'preact/hooks';
 import { shellQuote } from '../../core/base/shell-quote';
 import type { SignInOptions } from '../../core/model/protocol/browser-sign-in';
 import { buildInvitationLink } from '../../core/model/protocol/invitation-link';
-import { CloseButton, Dialog } from './dialogs';
-import * as state from './state';
+import { CloseButton, Dialog } from './common/dialogs';
+import * as state from './state/state';
 
 declare const CTX_VERSION: string;
 

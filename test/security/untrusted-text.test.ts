@@ -8,7 +8,7 @@ import assert from 'node:assert/strict';
 import { MAX_BATCH_ENTRIES } from '../../core/base/limits';
 import { openSession } from '../../core/client/transport/hub-session';
 import { ENTRY_TYPES } from '../../core/model/entry/entry';
-import { layOutEntry, toHoverMarkdown } from '../../extension/feed/page-markdown';
+import { layOutEntry, toHoverMarkdown } from '../../extension/feed/pages/page-markdown';
 import { startAgent } from '../support/agent-client';
 import { HOSTILE_ENTRIES, WHOLE_TEXTS } from '../support/hostile-entries';
 import { logEntries } from '../support/hub-log';

@@ -6,7 +6,7 @@ import type { ClientRequest, IncomingMessage } from 'node:http';
 import https from 'node:https';
 import net from 'node:net';
 import path from 'node:path';
-import { runJoin } from '../../cli/commands/join';
+import { runJoin } from '../../cli/commands/setup/join';
 import { readJoinedHubs } from '../../core/client/state/joined-hubs';
 import { openSession } from '../../core/client/transport/hub-session';
 import { sha256Hex } from '../../core/machine/files/sha256';

@@ -2,7 +2,7 @@
 
 import { ENTRY_TYPES } from '../../core/model/entry/entry';
 import { type Cursor, computeEmptyLogDigest } from '../../core/model/protocol/log-line';
-import type { FeedSocket } from '../../hub/server/feed';
+import type { FeedSocket } from '../../hub/server/entries/feed';
 import { type LogLine, type LogReader, StoredLine } from '../../hub/store/log-reader';
 import { lineText } from './line-text';
 import { sha256 } from './sha256';

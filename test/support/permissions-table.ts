@@ -20,7 +20,7 @@ import type { RequestKind } from '../../core/model/protocol/requests';
 import { includesRole, type Role, ROLES } from '../../core/model/protocol/roles';
 import { formatToken, splitTrust, withTrust } from '../../core/model/protocol/token';
 import { FOR_YOU_PATH, type ForYouList, type Overview, type ProjectRow } from '../../core/model/protocol/web-api';
-import { ADMIN_REQUESTS } from '../../hub/server/admin-requests';
+import { ADMIN_REQUESTS } from '../../hub/server/sessions/admin-requests';
 import { type AgentClient, connectAgent, startAgent } from './agent-client';
 import type { Layout } from './deployments';
 import { guidePermissions } from './guide-permissions';

@@ -149,7 +149,7 @@ const bypassesDoors = (file: string, target: string): boolean =>
 
 /** Pure files in folders that aren't pure as a whole. */
 const PURE_FILES = {
-  'cli/commands': 'feed-text',
+  'cli/commands/feed': 'feed-text',
   'cli/common': 'parse-since',
   'core/client/agent-files': 'instruction-block',
   'core/client/operations': 'link-imported-records record-input',
@@ -301,9 +301,13 @@ describe('layers', () => {
     for (const loaded of loaders) for (const [file, targets] of graph) if (targets.includes(loaded)) loaders.add(file);
     assert.deepEqual(
       [...loaders].filter((file) => inside(file, 'cli/commands')).sort(),
-      ['page-part', 'search-json', 'search-text', 'search', 'show-in-terminal'].map(
-        (name) => `cli/commands/${name}.ts`,
-      ),
+      [
+        'common/page-part',
+        'common/show-in-terminal',
+        'reading/search-json',
+        'reading/search-text',
+        'reading/search',
+      ].map((name) => `cli/commands/${name}.ts`),
     );
   });
 
@@ -341,7 +345,7 @@ describe('layers', () => {
     // Only "For you" retires an entry that was deleted by hand. After ctx deletes one, `Checkout.delete` plans that.
     assert.deepEqual(
       surfaces.filter((file) => read(file).includes("'share deletion'")),
-      ['extension/commands/resolve-entry.ts'],
+      ['extension/commands/entries/resolve-entry.ts'],
     );
   });
 
@@ -432,10 +436,10 @@ describe('layers', () => {
     ['hub/web-ui/example.ts', '../state/people'],
     ['cli/example.ts', '../hub/main'],
     ['cli/mcp/example.ts', '../../core/client/operations/queue-and-send'],
-    ['cli/commands/example.ts', '../../core/client/outbox/build-version'],
+    ['cli/commands/add/example.ts', '../../../core/client/outbox/build-version'],
     ['extension/share/example.ts', '../../core/client/outbox/outbox'],
     ['extension/feed/example.ts', '../../core/machine/cache-db/queries'],
-    ['cli/commands/example.ts', '../../core/client/outbox/share-ledger'],
+    ['cli/commands/add/example.ts', '../../../core/client/outbox/share-ledger'],
     ['cli/agent-hooks/example.ts', '../../core/client/local-index/local-index'],
   ] as const) {
     it(`the check rejects an import of ${specifier} in ${path.posix.dirname(file)}`, () => {

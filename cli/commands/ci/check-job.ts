@@ -11,8 +11,8 @@ import { MAX_RULES } from '../../../core/rules/base/limits';
 import { describeCommit } from '../../../core/rules/checks/commit-check';
 import { syncStickyComment } from '../../ci/sticky-comment';
 import { findCommittedProject } from '../../common/committed-project';
-import { type CommandContext, requireCurrentProject } from '../command-context';
-import { formatDiffAsMarkdown } from '../review-entries';
+import { formatDiffAsMarkdown } from '../changes/review-entries';
+import { type CommandContext, requireCurrentProject } from '../common/command-context';
 import {
   type CheckReport,
   countCheckFindings,

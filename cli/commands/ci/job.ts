@@ -36,7 +36,7 @@ import type { CodeHost } from '../../ci/code-host';
 import { detectCodeHost } from '../../ci/detect-host';
 import { defuseLogCommands } from '../../common/log-commands';
 import { sanitizeLine } from '../../common/output';
-import { type CommandContext, requireCurrentProject } from '../command-context';
+import { type CommandContext, requireCurrentProject } from '../common/command-context';
 
 /** Matches the names of the variables whose values are masked in the log, such as `GITHUB_TOKEN` and `CTX_JOIN`. */
 const SECRET_VARIABLE_PATTERN =

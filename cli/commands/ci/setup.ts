@@ -32,7 +32,7 @@ import { findRepositoryRoot } from '../../../core/machine/git/repository';
 import { requireCheckedOut } from '../../../core/machine/git/sparse-checkout';
 import { formatPublicAddress, requirePublicAddress } from '../../../core/model/protocol/public-address';
 import { type JsonFlag, printResult, sanitizeLine } from '../../common/output';
-import type { CommandContext } from '../command-context';
+import type { CommandContext } from '../common/command-context';
 import { requireSharingBranch } from './job';
 
 /** The `repository.url` in package.json, or '' if this build has none. */

@@ -2,7 +2,7 @@
 
 import { HubError } from '../../../core/base/errors';
 import { getShareSecretName } from '../../../core/integrations/ci/project-slug';
-import type { CommandContext } from '../command-context';
+import type { CommandContext } from '../common/command-context';
 import { runShare } from '../connection/share';
 import {
   type CiJob,

@@ -15,7 +15,7 @@ import { isInstructionFile } from '../../../core/rules/base/agent-block';
 import { readCiVariable } from '../../ci/ci-variables';
 import { commitUpdate, fetchUpdateBranch, fingerprintUpdate } from '../../ci/update-commit';
 import { sanitizeLine } from '../../common/output';
-import type { CommandContext } from '../command-context';
+import type { CommandContext } from '../common/command-context';
 import { applySourceUpdates, finishUpdate } from '../rules/follow';
 import { toUpdateJson } from '../rules/update-report';
 import { type CiJob, createMissingSecretError, joinHubForJob, requireDefaultBranch, runCiJob } from './job';

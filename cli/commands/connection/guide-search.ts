@@ -7,7 +7,7 @@ import { requireConnection } from '../../../core/client/state/connection-file';
 import { CONSENT_COMMANDS } from '../../../core/client/state/query-consent';
 import { addCommand, type JsonFlag, printResult, sanitizeLine } from '../../common/output';
 import { syncBeforeRead } from '../../common/sync-before-read';
-import type { CommandContext } from '../command-context';
+import type { CommandContext } from '../common/command-context';
 import { parseOnOff } from './semantic-search';
 
 interface Flags extends JsonFlag {

@@ -35,7 +35,7 @@ import { isLoopbackHost, parseHubAddress } from '../../../core/model/protocol/hu
 import { requireToken } from '../../../core/model/protocol/token';
 import { addCommand, printResult, createNoticePrinter, pluralize } from '../../common/output';
 import { explainWorktreeName } from '../../common/worktree-name';
-import { type CommandContext, requireCurrentProject } from '../command-context';
+import { type CommandContext, requireCurrentProject } from '../common/command-context';
 import { type SubscriptionFlags, parseSubscriptionFlags, addSubscriptionFlags } from './subscription';
 
 interface RegisterFlags extends SubscriptionFlags {

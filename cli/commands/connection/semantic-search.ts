@@ -7,7 +7,7 @@ import { requireHubProject } from '../../../core/client/setup/reader-project';
 import { requireConnection } from '../../../core/client/state/connection-file';
 import { addCommand, type JsonFlag, printResult, sanitizeLine } from '../../common/output';
 import { syncBeforeRead } from '../../common/sync-before-read';
-import type { CommandContext } from '../command-context';
+import type { CommandContext } from '../common/command-context';
 
 const DESCRIPTIONS: Readonly<Record<QueryAccess['state'], (hub: string) => string>> = {
   on: (hub) => `Semantic search is on. Your search queries go to the hub at ${hub}.`,

@@ -59,8 +59,8 @@ import {
 } from '../../common/output';
 import { readImportEvidence, refreshImports } from '../../import/merged-imports';
 import { findStaleSources, listStaleSources } from '../../import/stale-imports';
-import type { CommandContext } from '../command-context';
-import { findOwnId, openCurrentCheckout } from '../own-item';
+import type { CommandContext } from '../common/command-context';
+import { findOwnId, openCurrentCheckout } from '../common/own-item';
 import {
   formatMergedDrafts,
   reportHeld,
@@ -69,8 +69,8 @@ import {
   reportSuperseded,
   getShareExitCode,
   shareOutcomeToJson,
-} from '../share-report';
-import { SUMMARIES } from '../summaries';
+} from '../common/share-report';
+import { SUMMARIES } from '../common/summaries';
 import {
   changesToJson,
   formatChangeLines,

@@ -50,8 +50,8 @@ import {
 import { explainWorktreeName } from '../../common/worktree-name';
 import { probeHub, type HubProbe } from '../../doctor/hub-checks';
 import { findStaleSources, omitRecords, omitStaleImports } from '../../import/stale-imports';
-import type { CommandContext } from '../command-context';
-import { SUMMARIES } from '../summaries';
+import type { CommandContext } from '../common/command-context';
+import { SUMMARIES } from '../common/summaries';
 import {
   changesToJson,
   checkDraftLabels,

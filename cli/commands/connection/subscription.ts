@@ -10,7 +10,7 @@ import { ENTRY_TYPES, isProjectName } from '../../../core/model/entry/entry';
 import type { Subscription } from '../../../core/model/protocol/read-access';
 import { parseType } from '../../common/entry-options';
 import { addCommand, printResult, type JsonFlag, pluralize } from '../../common/output';
-import { type CommandContext, requireCurrentProject } from '../command-context';
+import { type CommandContext, requireCurrentProject } from '../common/command-context';
 
 export interface SubscriptionFlags extends JsonFlag {
   readonly from?: string;

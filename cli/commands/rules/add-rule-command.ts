@@ -2,7 +2,7 @@
 
 import { type Command, Option } from 'commander';
 import { addCommand, collectValues } from '../../common/output';
-import type { CommandContext } from '../command-context';
+import type { CommandContext } from '../common/command-context';
 import type { AddRuleOptions } from './add-rule';
 
 const HELP = `

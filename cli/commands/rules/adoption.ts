@@ -10,7 +10,7 @@ import type { AdoptionQuery, SourceAdoption } from '../../../core/model/protocol
 import { normalizeGitAddress } from '../../../core/rules/adoption/adoption-facts';
 import { buildAdoptionReport } from '../../../core/rules/adoption/adoption-report';
 import { type JsonFlag, printResult } from '../../common/output';
-import type { CommandContext } from '../command-context';
+import type { CommandContext } from '../common/command-context';
 import { formatAdoption } from './adoption-text';
 import { resolveRuleNumber } from './rule-identifier';
 import { toSafeLines } from './safe-lines';

@@ -2,8 +2,8 @@
 
 import { type Command, Option } from 'commander';
 import { addCommand, collectValues } from '../../common/output';
-import type { CommandContext } from '../command-context';
-import { SUMMARIES } from '../summaries';
+import type { CommandContext } from '../common/command-context';
+import { SUMMARIES } from '../common/summaries';
 import type { RunCheckOptions } from './run-check';
 
 const HELP = `

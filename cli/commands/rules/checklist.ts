@@ -6,7 +6,7 @@ import { requireRuleRoot } from '../../../core/client/rules/rule-projects';
 import { userHome } from '../../../core/machine/files/platform';
 import type { Rule } from '../../../core/rules/formats/model';
 import { type JsonFlag, printResult } from '../../common/output';
-import type { CommandContext } from '../command-context';
+import type { CommandContext } from '../common/command-context';
 import { formatRuleProblem } from './check-report';
 import { createPathRebaser } from './project-paths';
 import { formatRuleBody } from './rule-body';

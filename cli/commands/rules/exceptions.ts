@@ -7,7 +7,7 @@ import { isExceptionDate } from '../../../core/rules/formats/config';
 import { splitGlobList } from '../../../core/rules/patterns/globs';
 import { changeRules, openRuleCheckout } from '../../common/open-checkout';
 import { type JsonFlag, printResult } from '../../common/output';
-import { type CommandContext, requireCurrentProject } from '../command-context';
+import { type CommandContext, requireCurrentProject } from '../common/command-context';
 import { toRuleReference } from './rule-identifier';
 import { printWarnings, toSafeLines } from './safe-lines';
 

@@ -2,7 +2,7 @@
 
 import type { Command } from 'commander';
 import { addCommand, collectValues, type JsonFlag } from '../../common/output';
-import type { CommandContext } from '../command-context';
+import type { CommandContext } from '../common/command-context';
 import type { OffOptions } from './exceptions';
 import type { FollowOptions, UpdateOptions } from './follow';
 

@@ -27,7 +27,7 @@ import { RULES_CONFIG_FILE } from '../../../core/rules/formats/model';
 import { changeRules, openRuleCheckout } from '../../common/open-checkout';
 import { type JsonFlag, printResult } from '../../common/output';
 import { warnIfIgnored } from '../../common/warn-if-ignored';
-import { type CommandContext, requireCurrentProject } from '../command-context';
+import { type CommandContext, requireCurrentProject } from '../common/command-context';
 import { toSafeLines, printWarnings } from './safe-lines';
 import { formatUpdate, toUpdateJson } from './update-report';
 

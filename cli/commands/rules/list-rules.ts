@@ -17,7 +17,7 @@ import { hasChecks, refersToRule, type Rule } from '../../../core/rules/formats/
 import { findRuleException, type RuleSet } from '../../../core/rules/rule-set';
 import { formatJsonOutput, type JsonFlag } from '../../common/output';
 import { listGuidelineAdvice } from '../../import/guideline-advice';
-import type { CommandContext } from '../command-context';
+import type { CommandContext } from '../common/command-context';
 import { formatRuleProblem } from './check-report';
 import { loadRulesWithWarnings } from './load-with-warnings';
 import { createPathRebaser, expandFolders, findOtherProjects, toWorkspacePath } from './project-paths';

@@ -8,7 +8,7 @@ import { userHome } from '../../../core/machine/files/platform';
 import { sha256Hex } from '../../../core/machine/files/sha256';
 import { getRuleEntryId, getRuleKey, RULE_ID_PREFIX, toRuleEntryId } from '../../../core/model/entry/rule-id';
 import { refersToRule } from '../../../core/rules/formats/model';
-import type { CommandContext } from '../command-context';
+import type { CommandContext } from '../common/command-context';
 
 type IoContext = Pick<CommandContext, 'io'>;
 
@@ -18,7 +18,7 @@ type IoContext = Pick<CommandContext, 'io'>;
  */
 export async function resolveRuleNumber(text: string, context: IoContext): Promise<string> {
   if (!/^#?\d+$/.test(text)) return text;
-  const { entry } = await (await import('../entry-lookup')).resolveEntry(text, context);
+  const { entry } = await (await import('../common/entry-lookup')).resolveEntry(text, context);
   const { id, kind, origin = '' } = entry;
   if (kind !== 'rule') throw new HubError('usage', `#${text.replace('#', '')} is a ${kind}, not a rule.`);
   return `${origin}/${getRuleEntryId(id) ?? id}`;

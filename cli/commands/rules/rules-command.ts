@@ -3,8 +3,8 @@
 import { type Command, Option } from 'commander';
 import { HubError } from '../../../core/base/errors';
 import { addCommand, type JsonFlag } from '../../common/output';
-import type { CommandContext } from '../command-context';
-import { SUMMARIES } from '../summaries';
+import type { CommandContext } from '../common/command-context';
+import { SUMMARIES } from '../common/summaries';
 import type { AdoptionOptions } from './adoption';
 import { addFollowCommands } from './follow-commands';
 

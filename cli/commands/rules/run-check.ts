@@ -18,7 +18,7 @@ import { isNamedRule, type Rule } from '../../../core/rules/formats/model';
 import { findCommittedProject } from '../../common/committed-project';
 import { createNoticePrinter, formatJsonOutput } from '../../common/output';
 import { getTerminalStyle } from '../../common/terminal-style';
-import type { CommandContext } from '../command-context';
+import type { CommandContext } from '../common/command-context';
 import {
   type CheckReport,
   countCheckFindings,

@@ -19,7 +19,7 @@ import { refersToRule, type Rule, type RuleProblem } from '../../../core/rules/f
 import { getRuleNameFromPath } from '../../../core/rules/formats/rule-file';
 import { createRuleSet, findRuleException } from '../../../core/rules/rule-set';
 import { createNoticePrinter, type JsonFlag, printResult } from '../../common/output';
-import { type CommandContext, requireCurrentProject } from '../command-context';
+import { type CommandContext, requireCurrentProject } from '../common/command-context';
 import { formatRuleProblem } from './check-report';
 import { createPathRebaser } from './project-paths';
 import { toRuleReferences } from './rule-identifier';

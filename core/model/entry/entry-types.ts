@@ -1,6 +1,6 @@
 /**
  * The table of entry types, used by all code that enumerates them. Each type's fields are in `fields/field-table.ts`.
- * Type-specific text also lives in `ctx add` (cli/commands/add-help.ts), the file templates
+ * Type-specific text also lives in `ctx add` (cli/commands/add/add-help.ts), the file templates
  * (core/model/context-files/render.ts), and the extension's prompts (extension/common/field-prompts.ts) and outline
  * (extension/language/features.ts). Omitting an entry type from any of those files causes a compile error.
  */

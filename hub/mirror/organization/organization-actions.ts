@@ -1,7 +1,7 @@
 /** The control actions behind `ctx hub mirror` that involve organizations. Only the hub's machine can call them. */
 
 import * as z from 'zod';
-import type { ControlAction } from '../../server/http-routes';
+import type { ControlAction } from '../../server/http/http-routes';
 import { createAction } from '../mirror-actions';
 import type { MirrorService, MirrorStatus } from '../mirror-service';
 import type { OrganizationService, OrganizationStatus } from './organization-service';

@@ -16,7 +16,7 @@ import { MirrorService } from '../../../hub/mirror/mirror-service';
 import { Organizations } from '../../../hub/mirror/organization/organizations';
 import type { PassContext } from '../../../hub/mirror/pass-context';
 import { SharedState } from '../../../hub/mirror/sharing/shared-state';
-import { MirrorAdmin } from '../../../hub/server/mirror-admin';
+import { MirrorAdmin } from '../../../hub/server/access/mirror-admin';
 import type { Command } from '../../../hub/state/commands';
 import { shareLists } from '../../../hub/upgrade/share-lists';
 import { CTX, tempDir } from '../../support/processes';

@@ -8,7 +8,7 @@ import { projectPaths } from '../../../core/client/project/project-directory';
 import { hashGuidePath } from '../../../core/machine/files/guide-path-hash';
 import { GUIDE_SEARCH_PATH, type GuideSearchResponse } from '../../../core/model/protocol/guide-search';
 import { parseQuery } from '../../../core/reading/search/query';
-import { WindowSearch } from '../../../extension/commands/window-search';
+import { WindowSearch } from '../../../extension/commands/search/window-search';
 import type { Project } from '../../../extension/project/project';
 import { changeAccess } from '../../support/access';
 import { startAgent } from '../../support/agent-client';

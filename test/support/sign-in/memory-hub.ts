@@ -6,7 +6,7 @@ import { formatPublicAddress } from '../../../core/model/protocol/public-address
 import type { RepositoryLink } from '../../../core/model/protocol/repository-link';
 import { DEFAULT_REDIRECT_URI, type JobSignInRequest, type SignInRequest } from '../../../core/model/protocol/sign-in';
 import { executeCommand } from '../../../hub/engine/log-engine';
-import { Authenticator } from '../../../hub/server/authenticator';
+import { Authenticator } from '../../../hub/server/common/authenticator';
 import { signInJob } from '../../../hub/sign-in/job-sign-in';
 import { signInPerson } from '../../../hub/sign-in/person-sign-in';
 import { ProviderKeys } from '../../../hub/sign-in/provider-keys';

@@ -17,9 +17,9 @@ import { getPersonName, type PublishedEntry } from '../../../../core/model/entry
 import { ANONYMOUS_READER } from '../../../../core/model/entry/read-mark';
 import { WITHDRAW_TOOL } from '../../../../core/model/entry/stage';
 import { NOT_A_RECORD_STATUS } from '../../../../core/model/lifecycle/verdicts';
-import { type FeedFilter, SHOW_ALL } from '../../../../extension/feed/feed-filter';
-import { type BurstRow, FeedModel, WHOLE_FEED } from '../../../../extension/feed/feed-model';
-import { type FeedPage, type FeedPageQuery, loadFeedPage } from '../../../../extension/feed/feed-page';
+import { type FeedFilter, SHOW_ALL } from '../../../../extension/feed/model/feed-filter';
+import { type BurstRow, FeedModel, WHOLE_FEED } from '../../../../extension/feed/model/feed-model';
+import { type FeedPage, type FeedPageQuery, loadFeedPage } from '../../../../extension/feed/model/feed-page';
 import { createRuleEntry, publishProjects } from '../../../support/adoption-entries';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { operate } from '../../../support/people';

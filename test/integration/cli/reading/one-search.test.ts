@@ -9,7 +9,7 @@ import { openSession } from '../../../../core/client/transport/hub-session';
 import { GUIDE_SEARCH_PATH, type GuideSearchResponse } from '../../../../core/model/protocol/guide-search';
 import type { EntryList } from '../../../../core/model/protocol/web-api';
 import { parseQuery } from '../../../../core/reading/search/query';
-import { WindowSearch } from '../../../../extension/commands/window-search';
+import { WindowSearch } from '../../../../extension/commands/search/window-search';
 import type { Project } from '../../../../extension/project/project';
 import { type AgentClient, connectAgent, startAgent } from '../../../support/agent-client';
 import { git } from '../../../support/git';

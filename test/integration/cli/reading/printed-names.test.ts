@@ -7,7 +7,7 @@ import { Catalog } from '../../../../core/client/catalog/catalog';
 import { projectPaths } from '../../../../core/client/project/project-directory';
 import { isGuideHit } from '../../../../core/reading/search/guide-hits';
 import { parseQuery } from '../../../../core/reading/search/query';
-import { WindowSearch } from '../../../../extension/commands/window-search';
+import { WindowSearch } from '../../../../extension/commands/search/window-search';
 import type { Project } from '../../../../extension/project/project';
 import { commit, git } from '../../../support/git';
 import { startHub } from '../../../support/hub-process';

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { createFolderItems, type ImportResult } from '../../../../extension/commands/import-items';
+import { createFolderItems, type ImportResult } from '../../../../extension/commands/import/import-items';
 import { removeTempDirs } from '../../../support/processes';
 import { type CliProject, newProject, succeeded } from '../../../support/projects';
 

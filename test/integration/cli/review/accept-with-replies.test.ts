@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { Catalog } from '../../../../core/client/catalog/catalog';
 import { projectPaths } from '../../../../core/client/project/project-directory';
-import { dismissStart, loadStartSections } from '../../../../extension/feed/whats-new-start';
+import { dismissStart, loadStartSections } from '../../../../extension/feed/whats-new/whats-new-start';
 import { commit } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { removeTempDirs } from '../../../support/processes';

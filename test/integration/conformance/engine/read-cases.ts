@@ -5,7 +5,7 @@ import * as fc from 'fast-check';
 import { sha256 } from '../../../../core/machine/files/sha256';
 import { computeEmptyLogDigest } from '../../../../core/model/protocol/log-line';
 import type { LogEngine } from '../../../../hub/engine/log-engine';
-import { findLastBefore } from '../../../../hub/server/line-filter';
+import { findLastBefore } from '../../../../hub/server/entries/line-filter';
 import type { LogLine } from '../../../../hub/store/log-reader';
 import { entry, publish } from '../../../support/entries';
 import { scaled } from '../../../support/scale';

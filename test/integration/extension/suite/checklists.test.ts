@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { SHOW_ALL } from '../../../../extension/feed/feed-filter';
+import { SHOW_ALL } from '../../../../extension/feed/model/feed-filter';
 import { activateExtension, answerUntilDone, run } from './host';
 
 describe('a checklist', () => {

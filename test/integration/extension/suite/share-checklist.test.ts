@@ -9,9 +9,9 @@ import { projectPaths, type ProjectPaths } from '../../../../core/client/project
 import { parseContext } from '../../../../core/model/context-files/parse';
 import { ENTRY_TYPES } from '../../../../core/model/entry/entry';
 import { parseQuery } from '../../../../core/reading/search/search';
-import { createEntryLoader } from '../../../../extension/feed/entry-renderer';
-import { entryUri } from '../../../../extension/feed/entry-uri';
-import { toUnsharedRow } from '../../../../extension/feed/needs-you-items';
+import { entryUri } from '../../../../extension/feed/entries/entry-uri';
+import { createEntryLoader } from '../../../../extension/feed/pages/entry-renderer';
+import { toUnsharedRow } from '../../../../extension/feed/rows/needs-you-items';
 import { until } from '../../../support/processes';
 import { logOf } from '../../../support/projects';
 import { story } from '../../../support/story';

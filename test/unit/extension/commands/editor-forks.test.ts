@@ -1,7 +1,7 @@
 /** MCP registration in editors that are based on VS Code. The Cursor API here follows Cursor's documentation. */
 
 import assert from 'node:assert/strict';
-import { CursorServers, findBuiltInAgent } from '../../../../extension/commands/editor-forks';
+import { CursorServers, findBuiltInAgent } from '../../../../extension/commands/agents/editor-forks';
 
 const serverFor = (root: string) => ({ command: 'node', args: ['--project', root], env: {} });
 

@@ -1,7 +1,7 @@
 /** The search quick pick's initial query and result batches. */
 
 import assert from 'node:assert/strict';
-import { searchAsTyped, toSearchText } from '../../../../extension/commands/search-batches';
+import { searchAsTyped, toSearchText } from '../../../../extension/commands/search/search-batches';
 
 async function collectBatches(ranked: string[], partial: string[]): Promise<(readonly { label: string }[])[]> {
   const results = [ranked, partial];

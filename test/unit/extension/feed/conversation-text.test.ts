@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import type { Note } from '../../../../core/model/entry/notes';
 import type { ReceivedView } from '../../../../core/reading/view/entry-view';
-import { renderConversation } from '../../../../extension/feed/conversation-html';
 import { describeMessage, listUnreadMessages } from '../../../../extension/feed/for-you-notice';
+import { renderConversation } from '../../../../extension/feed/pages/conversation-html';
 
 const ENTRY = { origin: 'shop', type: 'decision', id: 'keys', title: 'Rotate keys' } as ReceivedView;
 

@@ -1,7 +1,7 @@
 /** What a card shows of an edit. */
 
 import assert from 'node:assert/strict';
-import { renderBriefDiff } from '../../../../extension/feed/diff-html';
+import { renderBriefDiff } from '../../../../extension/feed/pages/diff-html';
 
 describe("an edit's brief diff", () => {
   it('shows only the words around a typo in a long text', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { ENTRY_TYPES } from '../../../../core/model/entry/entry';
 import { STAGES } from '../../../../core/model/entry/stage';
-import { hasOtherText, isPublishedByMirror, listStageActions } from '../../../../extension/feed/entry-actions';
+import { hasOtherText, isPublishedByMirror, listStageActions } from '../../../../extension/feed/entries/entry-actions';
 
 describe("a row's actions", () => {
   it('leave out Retract if only a mirror has written the entry', () => {

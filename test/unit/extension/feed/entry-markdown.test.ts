@@ -1,8 +1,8 @@
 /** How an entry is rendered in the editor. Sanitization is tested in test/security. */
 
 import assert from 'node:assert/strict';
-import { type EntryLinks, sanitizeMarkdown } from '../../../../extension/feed/entry-markdown';
-import { layOutEntry, toHoverMarkdown } from '../../../../extension/feed/page-markdown';
+import { type EntryLinks, sanitizeMarkdown } from '../../../../extension/feed/pages/entry-markdown';
+import { layOutEntry, toHoverMarkdown } from '../../../../extension/feed/pages/page-markdown';
 import { nodesOf, textOf } from '../../../support/markdown';
 
 type Entry = Parameters<typeof layOutEntry>[0];

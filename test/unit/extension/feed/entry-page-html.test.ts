@@ -6,8 +6,8 @@ import {
   renderListedEntryHtml,
   renderPageHtml,
   type PageLinks,
-} from '../../../../extension/feed/entry-page-html';
-import { layOutEntry } from '../../../../extension/feed/page-markdown';
+} from '../../../../extension/feed/pages/entry-page-html';
+import { layOutEntry } from '../../../../extension/feed/pages/page-markdown';
 import { recordContent } from '../../../support/record-content';
 
 const LINKS: PageLinks = { resolve: () => undefined, getHref: ({ id }) => id };

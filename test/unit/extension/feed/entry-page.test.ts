@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import type { Version } from '../../../../core/model/lifecycle/lifecycle';
-import { findVersionChange } from '../../../../extension/feed/entry-page';
+import { findVersionChange } from '../../../../extension/feed/entries/entry-page';
 
 const create = (id: string, content: string, draft?: string): Version => ({
   id,

@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { toGuideView } from '../../../../core/documents/guides/guide';
-import { NO_LINKS } from '../../../../extension/feed/entry-markdown';
-import { renderPageHtml } from '../../../../extension/feed/entry-page-html';
-import { layOutGuide } from '../../../../extension/feed/page-markdown';
+import { NO_LINKS } from '../../../../extension/feed/pages/entry-markdown';
+import { renderPageHtml } from '../../../../extension/feed/pages/entry-page-html';
+import { layOutGuide } from '../../../../extension/feed/pages/page-markdown';
 
 const render = (document: string, line: number, name = 'Jobs'): Promise<string> =>
   renderPageHtml(

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { createImageReader } from '../../../../extension/feed/page-images';
+import { createImageReader } from '../../../../extension/feed/pages/page-images';
 import { removeTempDirs, tempDir } from '../../../support/processes';
 
 function writeFile(name: string, content: string | Buffer): string {

@@ -1,7 +1,7 @@
 /** Relative time formatting. */
 
 import assert from 'node:assert/strict';
-import { formatRelativeTime } from '../../../../extension/feed/relative-time';
+import { formatRelativeTime } from '../../../../extension/feed/entries/relative-time';
 
 describe('relative time', () => {
   const now = Date.UTC(2026, 0, 31, 12, 0, 0);

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
-import { type MenuManifest, RowActions } from '../../../../extension/feed/row-actions';
+import { type MenuManifest, RowActions } from '../../../../extension/feed/rows/row-actions';
 
 const manifest = JSON.parse(fs.readFileSync('package.json', 'utf8')) as MenuManifest;
 const actions = new RowActions(manifest);

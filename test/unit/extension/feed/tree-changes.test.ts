@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { TreeChanges } from '../../../../extension/feed/tree-changes';
+import { TreeChanges } from '../../../../extension/feed/rows/tree-changes';
 
 interface Node {
   readonly id: string;

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { parseContext } from '../../../../core/model/context-files/parse';
-import { toRecordFile, putVersionInFile } from '../../../../extension/feed/version-in-file';
+import { toRecordFile, putVersionInFile } from '../../../../extension/feed/entries/version-in-file';
 
 const FILES = {
   decision: '# D\n\n## [2026-01-02] Old\n\n<!-- ctx:id=a -->\n\n**Context**: Mine\n\n---\n\n## Next\n\nText\n',

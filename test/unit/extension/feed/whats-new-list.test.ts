@@ -1,10 +1,14 @@
 /** Which entries the What's New page shows, and what it says about them. */
 
 import assert from 'node:assert/strict';
-import type { EntryStub } from '../../../../extension/feed/feed-model';
-import type { ForYouView } from '../../../../extension/feed/for-you-list';
-import { layOutWhatsNew } from '../../../../extension/feed/whats-new-html';
-import { WhatsNewList, type WhatsNewSource, type WhatsNewState } from '../../../../extension/feed/whats-new-list';
+import type { EntryStub } from '../../../../extension/feed/model/feed-model';
+import type { ForYouView } from '../../../../extension/feed/whats-new/for-you-list';
+import { layOutWhatsNew } from '../../../../extension/feed/whats-new/whats-new-html';
+import {
+  WhatsNewList,
+  type WhatsNewSource,
+  type WhatsNewState,
+} from '../../../../extension/feed/whats-new/whats-new-list';
 
 describe("the What's New list", () => {
   type ForYouCard = ForYouView['cards'][number];

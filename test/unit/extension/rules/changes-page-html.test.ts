@@ -1,7 +1,7 @@
 /** The review of a rule update shows every line, marks what changed, and keeps other people's text as text. */
 
 import assert from 'node:assert/strict';
-import { diffLines } from '../../../../extension/feed/diff-html';
+import { diffLines } from '../../../../extension/feed/pages/diff-html';
 import { renderChanges } from '../../../../extension/rules/changes-page-html';
 
 const SIGNS = { unchanged: ' ', removed: '-', added: '+' };

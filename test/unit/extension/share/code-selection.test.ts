@@ -9,7 +9,7 @@ import { parseContext } from '../../../../core/model/context-files/parse';
 import { ENTRY_TYPES, type EntryType } from '../../../../core/model/entry/entry';
 import { getDeclaredStage } from '../../../../core/model/entry/status';
 import { getField } from '../../../../core/model/fields/parse';
-import { layOutEntry } from '../../../../extension/feed/page-markdown';
+import { layOutEntry } from '../../../../extension/feed/pages/page-markdown';
 import { addCodeSelection, type CodeSelection } from '../../../../extension/share/code-selection';
 import { insertEntry } from '../../../support/insert-entry';
 

@@ -9,8 +9,8 @@ import { hideLaterVersions, markArrivedEntries } from '../../../../hub/engine/la
 import type { LogEngine } from '../../../../hub/engine/log-engine';
 import { LogSummary } from '../../../../hub/engine/log-summary';
 import { markEntries, OPERATOR } from '../../../../hub/engine/mark-entries';
-import type { Identity } from '../../../../hub/server/authenticator';
-import { listHideNotices } from '../../../../hub/server/hide-reports';
+import type { Identity } from '../../../../hub/server/common/authenticator';
+import { listHideNotices } from '../../../../hub/server/entries/hide-reports';
 import { diskWith, openOn } from '../../../fault-injection/simulation/stopped-stores';
 import { entry, publish } from '../../../support/entries';
 

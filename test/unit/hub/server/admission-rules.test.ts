@@ -12,18 +12,18 @@ import {
   getSender,
   type OriginGuard,
 } from '../../../../hub/network/origin-guard';
-import type { SessionIdentity } from '../../../../hub/server/authenticator';
-import { DailyQuota } from '../../../../hub/server/daily-quota';
+import type { SessionIdentity } from '../../../../hub/server/common/authenticator';
+import { RateLimiter } from '../../../../hub/server/common/rate-limiter';
+import { DailyQuota } from '../../../../hub/server/entries/daily-quota';
 import {
   filterLines,
   createLineFilter,
   findLastBefore,
   matchesLine,
   type LineFilter,
-} from '../../../../hub/server/line-filter';
-import { requirePermission } from '../../../../hub/server/permissions';
-import { RateLimiter } from '../../../../hub/server/rate-limiter';
-import { encodeEntriesFrame, encodePageFrame, encodeTextFrame } from '../../../../hub/server/session-socket';
+} from '../../../../hub/server/entries/line-filter';
+import { encodeEntriesFrame, encodePageFrame, encodeTextFrame } from '../../../../hub/server/entries/session-socket';
+import { requirePermission } from '../../../../hub/server/sessions/permissions';
 import { ClientDirectory } from '../../../../hub/state/client-directory';
 import { NO_CLIENTS } from '../../../../hub/state/client-table';
 import { type LogLine, StoredLine } from '../../../../hub/store/log-reader';

@@ -5,8 +5,8 @@ import type { Cursor } from '../../../../core/model/protocol/log-line';
 import { toReadFilter } from '../../../../core/model/protocol/read-access';
 import { MAX_FEED_FRAME_BYTES, MAX_UNSENT_FEED_BYTES } from '../../../../hub/config/limits';
 import { HiddenEntries } from '../../../../hub/engine/hidden-entries';
-import { Feed, type FeedListener } from '../../../../hub/server/feed';
-import { createLineFilter, matchesLine, type LineFilter } from '../../../../hub/server/line-filter';
+import { Feed, type FeedListener } from '../../../../hub/server/entries/feed';
+import { createLineFilter, matchesLine, type LineFilter } from '../../../../hub/server/entries/line-filter';
 import { FakeSocket, MemoryLog } from '../../../support/memory-log';
 import { until } from '../../../support/processes';
 

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import type { RepositoryIdentity } from '../../../../core/model/protocol/repository-identity';
-import { type JobCheckout, judgeJobCheckout, listMatchingProjects } from '../../../../hub/server/project-names';
+import { type JobCheckout, judgeJobCheckout, listMatchingProjects } from '../../../../hub/server/access/project-names';
 import { NO_CLIENTS, withCheckout } from '../../../../hub/state/client-table';
 import { record } from '../../../support/entries';
 

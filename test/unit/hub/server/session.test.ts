@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import type { SessionIdentity } from '../../../../hub/server/authenticator';
-import { Session, type SessionContext } from '../../../../hub/server/session';
-import type { SessionSocket } from '../../../../hub/server/session-socket';
+import type { SessionIdentity } from '../../../../hub/server/common/authenticator';
+import type { SessionSocket } from '../../../../hub/server/entries/session-socket';
+import { Session, type SessionContext } from '../../../../hub/server/sessions/session';
 import { shared } from '../../../support/shared-entry';
 
 const IDENTITY: SessionIdentity = {

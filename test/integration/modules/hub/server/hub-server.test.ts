@@ -4,9 +4,9 @@ import assert from 'node:assert/strict';
 import { BlockList } from 'node:net';
 import pino from 'pino';
 import { DEFAULT_SERVER_LIMITS, type ServerLimits } from '../../../../../hub/config/limits';
-import type { SessionIdentity } from '../../../../../hub/server/authenticator';
+import type { SessionIdentity } from '../../../../../hub/server/common/authenticator';
 import { HubServer } from '../../../../../hub/server/hub-server';
-import { SessionTable } from '../../../../../hub/server/session-table';
+import { SessionTable } from '../../../../../hub/server/sessions/session-table';
 import { TEST_KEY } from '../../../../support/certificates';
 import { upgradeStatus } from '../../../../support/raw-session';
 

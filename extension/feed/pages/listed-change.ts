@@ -1,0 +1,36 @@
+/** Finds what an edit has changed, for the entry's card on the What's New page. Does not import `vscode`. */
+
+import type { Catalog } from '../../../core/client/catalog/catalog';
+import { entryKey } from '../../../core/model/entry/entry';
+import { hasReadPast, type ReadMark } from '../../../core/model/entry/read-mark';
+import { parseRecordContent } from '../../../core/model/fields/record-content';
+import { isDraft, type Version } from '../../../core/model/lifecycle/lifecycle';
+import type { ReceivedView } from '../../../core/reading/view/entry-view';
+import { findHistory, findVersionChange } from '../entries/entry-page';
+import { renderBriefDiff } from './diff-html';
+import type { ListedChange } from './entry-page-html';
+
+const getWrittenText = ({ content }: Version): string => parseRecordContent(content)?.document ?? content;
+
+/** Compares with the last text that the user has read, so that several edits are one change, or else with the one before. */
+export async function describeListedChange(
+  catalog: Catalog,
+  entry: ReceivedView,
+  mark: ReadMark,
+): Promise<ListedChange | undefined> {
+  // The banner of a retired entry says what has happened.
+  if (entry.supersedes === undefined || entry.stage === 'obsolete') return undefined;
+  const history = await findHistory(catalog, entry);
+  if (history === undefined) return undefined;
+
+  const { versions, newest } = history;
+  const isRead = (version: Version): boolean =>
+    hasReadPast(mark, version.sequence, entry) || mark.beyond.includes(entryKey(version));
+  // An earlier draft may never have been in effect, and comparing with it would hide what has changed for readers.
+  const lastRead = versions.findLast((version) => isRead(version) && !isDraft(version));
+  const before = lastRead ?? findVersionChange(history, newest.id)?.before;
+  if (before === undefined || before === 'file') return undefined;
+
+  const html = renderBriefDiff(getWrittenText(before), getWrittenText(newest));
+  return html === '' ? undefined : { html, isEnough: lastRead !== undefined };
+}

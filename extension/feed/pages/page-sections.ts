@@ -1,0 +1,99 @@
+/** Lays out the lists below an entry's text, which no code host has. This module has no side effects. */
+
+import { pluralize } from '../../../core/base/units';
+import type { RelatedEntries } from '../../../core/client/catalog/catalog';
+import { getStateLabel } from '../../../core/model/entry/stage';
+import { escapeLine, toPlainTitle } from '../../../core/model/entry/untrusted-text';
+import type { ChainLink } from '../../../core/model/lifecycle/replacement-chain';
+import { formatLabeledTitle } from '../../../core/reading/code-links/link-text';
+import type { CitingFile, CitingFiles } from './citing-files';
+import { type EntryLinks, escapeMarkdown, renderTitleLink, toLink } from './entry-markdown';
+
+export interface PageSection {
+  readonly title: string;
+  /** Sanitized Markdown. Empty if there is nothing to list. */
+  readonly list: string;
+  /** The text of a link to the section, for the top of the page. */
+  readonly shortcut?: string | undefined;
+}
+
+export interface PageRelations extends Omit<RelatedEntries, 'mentioned'> {
+  readonly origin: string;
+  readonly citing?: (CitingFiles & { readonly getHref: (file: CitingFile) => string }) | undefined;
+}
+
+const MAX_LISTED_ITEMS = 50;
+
+export function formatDay(timestamp: string): string {
+  const time = new Date(timestamp);
+  if (Number.isNaN(time.getTime())) return 'no date';
+  return time.toLocaleDateString('en-US', { dateStyle: 'medium', timeZone: 'UTC' });
+}
+
+/** @param start the first item to show, if not all of them fit */
+function toList<T>(items: readonly T[], renderItem: (item: T, index: number) => string[], start = 0): string {
+  const shown = items
+    .slice(start, start + MAX_LISTED_ITEMS)
+    .map((item, index) => renderItem(item, start + index).join(' · '));
+  const restCount = items.length - start - shown.length;
+
+  const lines = start > 0 ? [`${start} earlier`, ...shown] : shown;
+  if (restCount > 0) lines.push(`${restCount} more`);
+  return lines.map((line) => `- ${line}`).join('\n');
+}
+
+function renderChain(chain: readonly ChainLink[], links: EntryLinks): string {
+  const renderStep = (step: ChainLink, index: number): string[] => {
+    const { project: origin, stage, date, successors, isSelf } = step;
+    const title = formatLabeledTitle(step);
+    // A step needs no list of successors if its only one is the next step. After a split or before a merge, the order
+    // doesn't show what replaced it.
+    const isInLine = successors.length <= 1 && successors[0]?.id === chain[index + 1]?.id;
+    const names = successors.map(({ label, title: name }) => label ?? toPlainTitle(name, 40)).join(', ');
+
+    const parts = [
+      isSelf ? `**${escapeMarkdown(toPlainTitle(title))}**` : renderTitleLink({ ...step, origin, title }, links),
+    ];
+    if (isInLine || names === '') parts.push(getStateLabel({ stage, successor: successors[0] }) ?? stage);
+    else parts.push(escapeMarkdown(`replaced by ${names}`));
+    if (date !== '') parts.push(formatDay(date));
+    return parts;
+  };
+
+  const selfIndex = chain.findIndex(({ isSelf }) => isSelf);
+  const start = Math.max(0, Math.min(selfIndex - MAX_LISTED_ITEMS / 2, chain.length - MAX_LISTED_ITEMS));
+  return toList(chain, renderStep, start);
+}
+
+function renderCitingFiles({ files, problem, getHref }: NonNullable<PageRelations['citing']>): string {
+  const list = toList(files, (citing) => [
+    toLink(escapeMarkdown(escapeLine(citing.file)), getHref(citing), `Open line ${citing.line}`),
+    citing.count === 1 ? `line ${citing.line}` : pluralize(citing.count, 'citation'),
+  ]);
+  return problem === undefined ? list : `${list}\n\n${escapeMarkdown(escapeLine(problem))}`;
+}
+
+export function listRelatedSections(relations: PageRelations | undefined, links: EntryLinks): PageSection[] {
+  if (relations === undefined) return [];
+  const { origin, chain, mentioning, citing } = relations;
+  const mentions = toList(mentioning, (entry) => {
+    const parts = [renderTitleLink({ ...entry, origin, title: formatLabeledTitle(entry) }, links)];
+    if (entry.stage !== 'current') parts.push(getStateLabel(entry) ?? entry.stage);
+    return parts;
+  });
+
+  // The banner already links to an obsolete entry's only successor. A record's list adds the numbers and dates.
+  const [first] = chain;
+  const isInBanner =
+    chain.length === 2 && first?.isSelf === true && first.stage === 'obsolete' && first.label === undefined;
+  const fileCount = citing?.files.length ?? 0;
+  return [
+    { title: 'Replacements', list: isInBanner ? '' : renderChain(chain, links) },
+    { title: 'Mentioned in', list: mentions },
+    {
+      title: 'Cited in code',
+      list: citing === undefined ? '' : renderCitingFiles(citing),
+      shortcut: fileCount === 0 ? undefined : `Cited in ${pluralize(fileCount, 'file')}`,
+    },
+  ];
+}
