@@ -11,7 +11,7 @@ import { type CommandHandler, showInfo, showWarning } from '../common/vscode-hel
 import type { SelectedEntry } from '../feed/entries/entry-actions';
 import { findActivePage, showLocalEntry } from '../feed/entries/entry-uri';
 import { SHOW_ALL } from '../feed/model/feed-filter';
-import type { ImportRow } from '../feed/model/feed-model';
+import type { ImportRow } from '../feed/model/feed-rows';
 import { type GuideAddress, type SelectedGuide, toGuideAddress } from '../feed/pages/guide-uri';
 import { type FileAddress, openLinkedFile } from '../feed/pages/page-links';
 import type { UnsharedRow } from '../feed/rows/needs-you-items';

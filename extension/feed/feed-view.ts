@@ -12,14 +12,8 @@ import type { WorkspaceProjects } from '../project/projects';
 import type { SelectedEntry } from './entries/entry-actions';
 import { describeFilter } from './model/feed-filter';
 import { FOLDED_TASKS, UNREAD_GROUP } from './model/feed-groups';
-import {
-  type BurstRow,
-  type EntryRow,
-  FeedModel,
-  type FeedRow,
-  type UnreadGroup,
-  WHOLE_FEED,
-} from './model/feed-model';
+import { FeedModel, WHOLE_FEED } from './model/feed-model';
+import type { BurstRow, EntryRow, FeedRow, UnreadGroup } from './model/feed-rows';
 import { addHover } from './pages/entry-hover';
 import { createDocumentItem, type DocumentRow } from './rows/document-items';
 import { createEntryItem, createLoadMoreItem } from './rows/entry-item';

@@ -8,7 +8,7 @@ import { describeReplyCount } from '../../core/model/entry/notes';
 import { toPlainTitle, toSafeName } from '../../core/model/entry/untrusted-text';
 import type { ReceivedView } from '../../core/reading/view/entry-view';
 import { previewMention, previewNote } from '../../core/reading/view/previews';
-import type { FeedReadState } from './model/feed-model';
+import type { FeedReadState } from './model/feed-sources';
 
 /** A mention or a reply. */
 export interface UnreadMessage extends MentionId {

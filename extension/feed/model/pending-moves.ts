@@ -1,7 +1,8 @@
 /** Delays storing the positions of an action that the user can undo. Does not import `vscode`. */
 
 import { UNDO_MS } from '../../../core/model/entry/positions';
-import type { FeedModel, Moves } from './feed-model';
+import type { FeedModel } from './feed-model';
+import type { Moves } from './feed-sources';
 
 export interface Undoable {
   /** @returns false if it is too late */

@@ -8,7 +8,7 @@ import { Catalog } from '../../../core/client/catalog/catalog';
 import { listReadStateFiles, loadUserFeed } from '../../../core/client/catalog/user-feed';
 import { projectPaths } from '../../../core/client/project/project-directory';
 import { readConnection } from '../../../core/client/state/connection-file';
-import type { FeedReadState } from './feed-model';
+import type { FeedReadState } from './feed-sources';
 
 export interface LoadedReadState extends FeedReadState {
   /** The files that change when the user reads an entry or chooses Done somewhere else. */

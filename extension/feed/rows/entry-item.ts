@@ -31,7 +31,7 @@ import {
 } from '../entries/entry-actions';
 import { findCaveat } from '../entries/feed-event';
 import { formatRelativeTime, formatShortAge } from '../entries/relative-time';
-import type { Concern, EntryRow } from '../model/feed-model';
+import type { Concern, EntryRow } from '../model/feed-rows';
 
 const UNREAD_BADGE = '●';
 const UNREAD_COLOR = 'list.highlightForeground';

@@ -4,7 +4,7 @@ import * as vscode from 'vscode';
 import { pluralize } from '../../../core/base/units';
 import { escapeLine } from '../../../core/model/entry/untrusted-text';
 import { formatShortAge } from '../entries/relative-time';
-import type { ImportRow } from '../model/feed-model';
+import type { ImportRow } from '../model/feed-rows';
 
 export interface AllImportsRow {
   readonly kind: 'allImports';

@@ -19,7 +19,7 @@ import { showInfo } from '../../common/vscode-helpers';
 import type { WorkspaceProjects } from '../../project/projects';
 import { MISSING_ENTRY_MESSAGE } from '../entries/entry-uri';
 import type { FeedView, ForYouRow } from '../feed-view';
-import type { Concern, EntryStub, EntryRow } from '../model/feed-model';
+import type { Concern, EntryStub, EntryRow } from '../model/feed-rows';
 import { CONVERSATION_COMMANDS, renderUnreadReplies } from '../pages/conversation-html';
 import type { Highlighter } from '../pages/entry-page-html';
 import { renderListedEntry } from '../pages/entry-renderer';

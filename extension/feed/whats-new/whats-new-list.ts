@@ -5,7 +5,7 @@
 
 import { getFeedSequence } from '../../../core/model/entry/read-mark';
 import type { SourceId } from '../entries/entry-actions';
-import type { EntryStub } from '../model/feed-model';
+import type { EntryStub } from '../model/feed-rows';
 
 export const WHATS_NEW_PAGE_SIZE = 100;
 

@@ -1,7 +1,8 @@
 /** The cards of a new user's starting point on the What's New page. See `whats-new-start.ts`. */
 
 import type { WorkspaceProjects } from '../../project/projects';
-import type { EntryRow, FeedModel } from '../model/feed-model';
+import type { FeedModel } from '../model/feed-model';
+import type { EntryRow } from '../model/feed-rows';
 import { dismissStart, loadStartSections, type StartSection } from './whats-new-start';
 
 interface StartCard {

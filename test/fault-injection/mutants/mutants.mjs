@@ -790,7 +790,7 @@ export const mutants = [
   {
     name: 'feed: counts an entry as both for you and unread',
     tests: ['test/unit/extension/feed/feed-model.test.ts'],
-    edits: [['FeedModel.listCountedUnread', '!isForYou(entry)', 'true']],
+    edits: [['FeedSources.listCountedUnread', '!isForYou(entry)', 'true']],
   },
   {
     name: 'feed: a row leaves Unread while the user reads it',
@@ -810,7 +810,7 @@ export const mutants = [
   {
     name: 'For you: keeps an answer that was read',
     tests: ['test/unit/extension/feed/feed-model.test.ts'],
-    edits: [['FeedModel.findReadMoves', 'select(answers)', '[]']],
+    edits: [['FeedSources.findReadMoves', 'select(answers)', '[]']],
   },
   {
     name: "What's New: says that the user is caught up beside an open flag",

@@ -8,8 +8,9 @@ import { describeNews, findCaveat } from '../../../../extension/feed/entries/fee
 import { createPeriodFinder } from '../../../../extension/feed/entries/relative-time';
 import { describeFilter, SHOW_ALL } from '../../../../extension/feed/model/feed-filter';
 import { UNREAD_GROUP } from '../../../../extension/feed/model/feed-groups';
-import { type EntryRow, FeedModel, WHOLE_FEED } from '../../../../extension/feed/model/feed-model';
+import { FeedModel, WHOLE_FEED } from '../../../../extension/feed/model/feed-model';
 import { EMPTY_PAGE, type FeedPage } from '../../../../extension/feed/model/feed-page';
+import type { EntryRow } from '../../../../extension/feed/model/feed-rows';
 import { PendingMoves } from '../../../../extension/feed/model/pending-moves';
 import { GroupStates } from '../../../../extension/feed/rows/group-states';
 

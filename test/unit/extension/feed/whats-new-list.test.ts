@@ -1,7 +1,7 @@
 /** Which entries the What's New page shows, and what it says about them. */
 
 import assert from 'node:assert/strict';
-import type { EntryStub } from '../../../../extension/feed/model/feed-model';
+import type { EntryStub } from '../../../../extension/feed/model/feed-rows';
 import type { ForYouView } from '../../../../extension/feed/whats-new/for-you-list';
 import { layOutWhatsNew } from '../../../../extension/feed/whats-new/whats-new-html';
 import {
