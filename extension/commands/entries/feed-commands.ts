@@ -50,7 +50,7 @@ function findFetchedUpdate({ rules }: App, root: string, origin: string): RuleTa
 export async function openEntry(app: App, { source, entry, needsUpdate }: SelectedEntry): Promise<void> {
   const target = needsUpdate === true ? findFetchedUpdate(app, source, entry.origin) : undefined;
   const uri = entryUri(source, entry);
-  const noteSequence = app.view.model.findFirstUnreadReply(source, entry);
+  const noteSequence = app.view.model.findNoteToOpen(source, entry);
   if (noteSequence !== undefined) setPlace(uri, { noteSequence, showsAllNotes: getPlace(uri)?.showsAllNotes });
   if (target === undefined) await showEntry(uri, true);
   else void vscode.commands.executeCommand('ctxHub.reviewRuleUpdate', { target });

@@ -20,7 +20,7 @@ import {
   mergeReadMarks,
   type ReadMark,
 } from '../../../core/model/entry/read-mark';
-import { applyPositions, listReadPositions, toPositions } from '../../../core/model/lifecycle/audience';
+import { applyPositions, listReadPositions, type Mention, toPositions } from '../../../core/model/lifecycle/audience';
 import type { ReceivedView } from '../../../core/reading/view/entry-view';
 import type { SourceId } from '../entries/entry-actions';
 import { compareArrivals, createEditorUnreadTest, toArrival } from './feed-groups';
@@ -74,6 +74,11 @@ const CONCERN_ORDER = ['mention', 'reply', 'answer', 'flag', 'proposal'] as cons
 
 export const isImport = (item: ReceivedView | FeedImport): item is FeedImport => 'count' in item;
 
+const isAbout =
+  ({ origin, id }: Pick<EntryName, 'origin' | 'id'>) =>
+  ({ entry }: { readonly entry: ReceivedView }): boolean =>
+    entry.origin === origin && [entry.id, entry.first_id].includes(id);
+
 export class FeedSources {
   protected readonly sources = new Map<SourceId, FeedSource>();
   private readonly unreadTests = new Map<SourceId, (entry: ArrivedEntry) => boolean>();
@@ -105,12 +110,17 @@ export class FeedSources {
     return new Map([...this.sources].map(([id, { page }]) => [id, page.lastSequence]));
   }
 
-  /** Finds the position in the log of the oldest unread reply for the user on an entry. */
-  findFirstUnreadReply(source: SourceId, { origin, id }: Pick<EntryName, 'origin' | 'id'>): number | undefined {
-    const row = this.listReplyRows(source).find(
-      ({ entry }) => entry.origin === origin && [entry.id, entry.first_id].includes(id),
-    );
-    return row?.replies?.[0]?.sequence;
+  /** Finds the mentions on an entry that wait for the user, read or not, oldest first. */
+  findOpenMentions(source: SourceId, entry: Pick<EntryName, 'origin' | 'id'>): readonly Mention[] {
+    return this.getShownSource(source).mentioned.find(isAbout(entry))?.mentions ?? [];
+  }
+
+  /** Finds the position in the log of the oldest note with an open mention, or else of the first unread one. */
+  findNoteToOpen(source: SourceId, entry: Pick<EntryName, 'origin' | 'id'>): number | undefined {
+    const { replied, answers } = this.getShownSource(source);
+    const question = this.findOpenMentions(source, entry).find(({ note }) => note !== undefined)?.note;
+    const unread = [...(replied.find(isAbout(entry))?.replies ?? []), ...answers.filter(isAbout(entry))];
+    return (question ?? unread.sort((a, b) => a.sequence - b.sequence)[0])?.sequence;
   }
 
   toEntryRow(id: SourceId, entry: ReceivedView): EntryRow {
@@ -301,7 +311,7 @@ export class FeedSources {
   }
 
   private listSourceConcerns(id: SourceId, kind: Concern['kind']): EntryRow[] {
-    const { mentioned, answers, flags, proposals } = this.getShownSource(id);
+    const { mentioned, answers, flags, proposals, replied } = this.getShownSource(id);
     switch (kind) {
       case 'flag':
         return flags.map((entry) => ({ ...this.toEntryRow(id, entry), concern: { kind } }));
@@ -314,7 +324,12 @@ export class FeedSources {
           concern: { kind, answer },
         }));
       case 'reply':
-        return this.listReplyRows(id);
+        return replied.map(({ entry, replies }) => ({
+          ...this.toEntryRow(id, entry),
+          unread: true,
+          concern: { kind },
+          replies,
+        }));
       case 'mention':
         return mentioned.map(({ entry, mentions }) => {
           const row = this.toEntryRow(id, entry);
@@ -322,16 +337,6 @@ export class FeedSources {
           return { ...row, unread, concern: { kind }, mentions };
         });
     }
-  }
-
-  private listReplyRows(id: SourceId): EntryRow[] {
-    const { replied } = this.getShownSource(id);
-    return replied.map(({ entry, replies }) => ({
-      ...this.toEntryRow(id, entry),
-      unread: true,
-      concern: { kind: 'reply' },
-      replies,
-    }));
   }
 
   /** Collects the selected entries from all projects. An entry that several of them have received is listed once. */

@@ -11,6 +11,7 @@ import { UNREAD_GROUP } from '../../../../extension/feed/model/feed-groups';
 import { FeedModel, WHOLE_FEED } from '../../../../extension/feed/model/feed-model';
 import { EMPTY_PAGE, type FeedPage } from '../../../../extension/feed/model/feed-page';
 import type { EntryRow } from '../../../../extension/feed/model/feed-rows';
+import type { FeedReadState } from '../../../../extension/feed/model/feed-sources';
 import { PendingMoves } from '../../../../extension/feed/model/pending-moves';
 import { GroupStates } from '../../../../extension/feed/rows/group-states';
 
@@ -291,6 +292,31 @@ describe('feed model', () => {
     } finally {
       mock.timers.reset();
     }
+  });
+
+  it('opens an entry at its oldest open question, even a read one, or else at the first unread note', () => {
+    const asked = entry(1, { first_id: 'first' });
+    const other = entry(2);
+    const model = createModel(asked, other);
+    const place = (sequence: number) => ({ sequence, at: AT, client: 'bob@desk' });
+    const reply = (sequence: number) => ({ ...place(sequence), kind: 'reply', text: 'Hi', isOpen: false }) as const;
+    const inReply = (sequence: number) => ({ ...place(sequence), name: 'ida', note: reply(sequence), isRead: true });
+    const mentions = [{ ...place(1), name: 'ida' }, inReply(7), inReply(8)];
+    const replied = [{ entry: asked, replies: [reply(5), reply(6)] }];
+    const answers = [{ ...place(4), entry: asked, flag: 'outdated', answer: 'cleared', note: '' } as const];
+    const findNote = (state: Partial<FeedReadState>) => {
+      model.setReadState('a', { ...NOTHING_READ, ...state });
+      return model.findNoteToOpen('a', { origin: 'beta', id: 'first' });
+    };
+    assert.equal(findNote({}), undefined);
+    assert.equal(findNote({ replied }), 5);
+    assert.equal(findNote({ replied, answers }), 4);
+    assert.equal(findNote({ replied, answers, mentioned: [{ entry: asked, mentions }] }), 7);
+    assert.deepEqual(model.findOpenMentions('a', asked), mentions);
+    assert.deepEqual(model.findOpenMentions('a', other), []);
+    assert.equal(model.findNoteToOpen('a', other), undefined);
+    model.setPending(model.findDoneMoves(asked), true);
+    assert.deepEqual(model.findOpenMentions('a', asked), []);
   });
 
   it('lists a mention above any number of replies', () => {
