@@ -206,9 +206,7 @@ let isAfterGoKey = false;
 
 /** Runs a key's shortcut, and returns whether the key has one. */
 function runShortcut(key: string): boolean {
-  // `g o` used to open the Overview screen, which is now part of the Entries screen.
-  const initial = key === 'o' ? 'e' : key;
-  const screen = isAfterGoKey ? listScreens().find(({ name }) => name.toLowerCase().startsWith(initial)) : undefined;
+  const screen = isAfterGoKey ? listScreens().find(({ name }) => name.toLowerCase().startsWith(key)) : undefined;
   const actions: Readonly<Record<string, () => void>> = {
     j: () => moveSelection(1),
     k: () => moveSelection(-1),

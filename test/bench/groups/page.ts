@@ -12,7 +12,7 @@ import { atLeast, comparisonRow, type Row } from '../report';
 const GROUP = 'page';
 const OPEN = 'hub, web UI open';
 const CLOSED = 'hub, web UI closed';
-/** The refresh delay used by `hub/web-ui/state/state.ts`. */
+/** The refresh delay used by `hub/web-ui/state/live.ts`. */
 const CALM_MS = 250;
 
 export async function pageGroup(bench: Bench): Promise<readonly Row[]> {

@@ -1,0 +1,115 @@
+/** Sends requests to the hub, and keeps the connection status that their outcomes imply. */
+
+import { signal } from '@preact/signals';
+import { BEHIND_HEADER, TAB_SESSION_HEADER } from '../../../core/model/protocol/web-api';
+import { currentUser, dialog, responses, SIGN_IN_PATH } from './responses';
+
+/** Whether access is denied because an operator hasn't approved this client yet. */
+export const isForbidden = signal(false);
+export const offlineSince = signal<Date | undefined>(undefined);
+
+/** Storage key for the tab session, which the hub gives to a browser that can't keep the cookie. */
+export const TAB_SESSION_KEY = 'ctx-session';
+
+/** Sends a request to the hub, with the tab session if there is one. */
+export function fetchFromHub(path: string, init: RequestInit): Promise<Response> {
+  const headers = new Headers(init.headers);
+  const session = sessionStorage.getItem(TAB_SESSION_KEY);
+  if (session !== null) headers.set(TAB_SESSION_HEADER, session);
+  // Under the page's `no-referrer` policy, some browsers send `Origin: null`, which the hub rejects.
+  return fetch(path, { ...init, headers, referrerPolicy: 'same-origin' });
+}
+
+/** Whether the hub's node is behind: it says that it may lack newer entries, or it refuses requests for that reason. */
+export const isBehind = signal(false);
+/** Why the hub failed to load something for this screen, which would otherwise just stay empty. */
+export const loadError = signal<string | undefined>(undefined);
+
+export const hasTabSession = (): boolean => sessionStorage.getItem(TAB_SESSION_KEY) !== null;
+
+/** Clears all hub data from the tab after sign-out. */
+export function clearState(): void {
+  dialog.value = undefined;
+  responses.value = new Map([[SIGN_IN_PATH, null]]);
+}
+
+/** Why the hub ended the session, for the sign-in screen. */
+export const signOutReason = signal('');
+export const SESSION_ENDED = 'Your session has ended, or your access was revoked.';
+
+export async function handleUnauthenticated(response: Response): Promise<void> {
+  const { error } = (await response
+    .clone()
+    .json()
+    .catch(() => ({}))) as { error?: { code: string; message: string } };
+  if (error?.code === 'sign_in_expired') signOutReason.value = error.message;
+  else if (currentUser.peek()) signOutReason.value = SESSION_ENDED;
+  clearState();
+}
+
+export const UNAUTHENTICATED = 401;
+const SERVER_ERROR = 500;
+const FORBIDDEN = 403;
+export const NOT_FOUND = 404;
+export const UNAVAILABLE = 503;
+
+interface ServerError {
+  readonly code?: string;
+  readonly message?: string;
+}
+
+/** Returns the error in a 5xx response, if it comes from the hub itself. A proxy's error has a different body. */
+async function readServerError(response: Response): Promise<ServerError | undefined> {
+  if (response.status < SERVER_ERROR) return undefined;
+  const body = (await response.json().catch(() => undefined)) as { error?: ServerError } | undefined;
+  return body?.error;
+}
+
+let pendingCount = 0;
+
+/** Shows a bar at the top of the window while a request is on its way. */
+function countPending(change: 1 | -1): void {
+  pendingCount += change;
+  document.body.classList.toggle('loading', pendingCount > 0);
+}
+
+/**
+ * Requests JSON from the hub, and updates the connection status from the outcome.
+ * @param onNotFound receives the body of a 404 response, which says why
+ * @returns null if not found, or undefined if the request failed, in which case the UI shows why
+ */
+export async function getJson<T>(
+  path: string,
+  signal?: AbortSignal,
+  onNotFound?: (body: object) => void,
+): Promise<T | null | undefined> {
+  countPending(1);
+  try {
+    const response = await fetchFromHub(path, { signal: signal ?? null });
+    const body = response.ok ? ((await response.json()) as T) : undefined;
+    offlineSince.value = undefined;
+    isForbidden.value = response.status === FORBIDDEN;
+    const error = await readServerError(response);
+    // A node that is past `--max-auth-age` sends this error without the header.
+    isBehind.value = response.headers.has(BEHIND_HEADER) || error?.code === 'no_leader';
+    if (error !== undefined) loadError.value = error.message;
+    if (response.status === UNAUTHENTICATED) await handleUnauthenticated(response);
+    if (response.status !== NOT_FOUND) return body;
+    onNotFound?.((await response.json()) as object);
+    return null;
+  } catch {
+    if (signal?.aborted !== true) offlineSince.value ??= new Date();
+    return undefined;
+  } finally {
+    countPending(-1);
+  }
+}
+
+/** @param keepalive finishes a small request even if the tab is closed */
+export const post = (path: string, body: unknown, keepalive = false): Promise<Response> =>
+  fetchFromHub(path, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify(body),
+    keepalive,
+  });
