@@ -22,7 +22,7 @@ export class GuideStore {
   /** Called when a mirror starts or stops publishing guides. */
   onChange: ((project: string, publisher: string) => void) | undefined;
   /** Called when a project's file may have been written or deleted. */
-  onWrite: ((project: string) => void) | undefined;
+  onWrite: ((project: string, hasRemoved: boolean) => void) | undefined;
   /** Called before a project's file is deleted only to be built again. */
   onDiscard: ((project: string) => void) | undefined;
   private readonly folder: string;
@@ -153,12 +153,14 @@ export class GuideStore {
   }
 
   private write(project: string, changes: GuideChanges): Promise<void> {
-    return this.worker.call('apply', project, changes).finally(() => this.onWrite?.(project));
+    return this.worker
+      .call('apply', project, changes)
+      .finally(() => this.onWrite?.(project, changes.removed.length > 0));
   }
 
   private async remove(project: string): Promise<void> {
     await this.deleteFile(project);
-    this.onWrite?.(project);
+    this.onWrite?.(project, true);
   }
 
   private deleteFile(project: string): Promise<void> {

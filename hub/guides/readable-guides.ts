@@ -23,6 +23,10 @@ export interface ReadGuide extends GuideCoverage {
   readonly isHeld: boolean;
 }
 
+/** A reader who is limited to some entry types gets no guides, because a guide could repeat any type of entry. */
+export const mayReadGuides = ({ types, origins }: ReadFilter, project: string): boolean =>
+  types === undefined && origins?.has(project) !== false;
+
 export class ReadableGuides {
   /** @param getFilter is called for each query, because access can change while a request waits */
   constructor(
@@ -34,14 +38,10 @@ export class ReadableGuides {
 
   /** Lists the projects whose guides any node publishes. */
   listProjects(): readonly string[] {
-    const { types, origins } = this.getFilter();
-    // A reader who is limited to some entry types gets no guides, because a guide could repeat any type of entry.
-    if (types !== undefined) return [];
-
+    const filter = this.getFilter();
     const projects: string[] = [];
     for (const { project, archived_at, last_pass } of this.clients.listMirrors()) {
-      if (archived_at !== undefined) continue;
-      if (origins !== undefined && !origins.has(project)) continue;
+      if (archived_at !== undefined || !mayReadGuides(filter, project)) continue;
       if (last_pass?.has_guides === true || this.store.isPublished(project)) projects.push(project);
     }
     return projects.sort();

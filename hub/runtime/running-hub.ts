@@ -225,7 +225,10 @@ export class RunningHub {
     });
     const semantic = this.startSemanticSearch();
     this.semantic = semantic;
-    this.guides.onWrite = (project) => semantic?.updateGuides(project);
+    this.guides.onWrite = (project, hasRemoved) => {
+      semantic?.updateGuides(project);
+      sessions.reportGuideChange(project, hasRemoved);
+    };
     this.guides.onDiscard = (project) => semantic?.awaitGuides(project);
 
     const sharedState = new SharedState(context.engine, config.dataDir, shareLists);

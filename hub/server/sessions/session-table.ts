@@ -103,6 +103,10 @@ export class SessionTable {
     for (const session of this.sessions) session.reportGuides();
   }
 
+  reportGuideChange(project: string, hasRemoved: boolean): void {
+    for (const session of this.sessions) session.reportGuideChange(project, hasRemoved);
+  }
+
   closeExpired(): void {
     for (const session of this.sessions) session.checkExpiry();
   }

@@ -13,6 +13,7 @@ import { parseRequest, type Request } from '../../../core/model/protocol/request
 import { type HubResponse, type Hello, type StatusInfo, toWireError } from '../../../core/model/protocol/responses';
 import { parseStrictJson } from '../../../core/model/protocol/strict-json';
 import { MAX_PENDING_REQUEST_BYTES, MAX_PENDING_REQUESTS, MAX_UNSENT_RESPONSE_BYTES } from '../../config/limits';
+import { mayReadGuides } from '../../guides/readable-guides';
 import type { Sender } from '../../network/origin-guard';
 import type { ProjectNote } from '../../state/client-directory';
 import type { UserPositions } from '../../store/position-table';
@@ -182,6 +183,13 @@ export class Session {
     if (offer === undefined) return;
     this.knowsOfGuides = true;
     this.socket.send(encodeTextFrame(JSON.stringify({ kind: 'guide_search', ...offer })));
+  }
+
+  /** Tells a tab of the web UI to reload its guides. No line in the log says that they have changed. */
+  reportGuideChange(project: string, removed: boolean): void {
+    if (!this.watchesGuides || this.identity.credential !== 'page' || !this.socket.isOpen()) return;
+    if (mayReadGuides(this.context.auth.getReadFilter(this.identity), project))
+      this.socket.send(encodeTextFrame(JSON.stringify({ kind: 'guides_changed', removed })));
   }
 
   /** Tells a listener that a project was archived, or no longer is. No line in the log says so. */

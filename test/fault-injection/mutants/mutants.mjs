@@ -1059,7 +1059,7 @@ export const mutants = [
   {
     name: 'keeps the vectors of a redacted guide',
     tests: ['test/integration/semantic/guides.test.ts'],
-    edits: [['GuideStore.write', 'this.onWrite?.(project)', 'changes.removed.length > 0 || this.onWrite?.(project)']],
+    edits: [['GuideStore.write', 'this.onWrite?.(', 'changes.removed.length > 0 || this.onWrite?.(']],
   },
   {
     name: "dates a shallow clone's guides by its first commit",
