@@ -499,6 +499,7 @@ export function rightsTable(layout: () => Layout): void {
       const orders = [
         { kind: 'mark', mark: 'outdated', reason: '', of: { origin: 'alpha', type: 'decision', id: 'alpha.decision' } },
         { kind: 'person_invite', name: 'by-the-page' },
+        { kind: 'person_role', name: 'by-the-page', role: 'reader' },
         { kind: 'person_remove', name: 'by-the-page' },
       ];
       for (const folder of own.values()) {

@@ -6,6 +6,9 @@
  *
  * A browser that can't keep the cookie gets the same value as a tab session. The web UI stores the value in the tab and
  * sends it explicitly, so it never reaches a server on another port.
+ *
+ * A user who also runs `ctx hub open` has two sessions, as `<user's>~<admin's>`. A request acts as only one of them, so
+ * that neither gains rights from the other.
  */
 
 import { createHmac, timingSafeEqual } from 'node:crypto';
@@ -118,6 +121,21 @@ export class WebUiSignIn {
     return { identity, session, cookie: this.formatCookie(session) };
   }
 
+  /** Keeps the user's session in the request, beside a new admin session. */
+  addToUserSession(headers: IncomingHttpHeaders, admin: Redemption): Redemption {
+    const user = this.verify(this.readSession(headers));
+    if (user === undefined) return admin;
+    // This renews the user's session, so the admin's ends before the next renewal would leave it out.
+    const session = `${this.createSession(user.identity, user.signedInAt)}~${admin.session}`;
+    return { identity: user.identity, session, cookie: this.formatCookie(session) };
+  }
+
+  /** Returns the admin session that a request has beside its user's. */
+  identifyAdmin(headers: IncomingHttpHeaders): WebIdentity | undefined {
+    const identity = this.identify(headers, 1);
+    return identity?.kind === 'admin' ? identity : undefined;
+  }
+
   get expiredCookie(): string {
     return this.formatCookie('', 0);
   }
@@ -126,8 +144,8 @@ export class WebUiSignIn {
    * Returns the signed-in identity. Browsers attach cookies by themselves, so one is used only if the request comes
    * from the web UI's own origin.
    */
-  identify(headers: IncomingHttpHeaders): WebIdentity | undefined {
-    const session = this.verify(this.readSession(headers));
+  identify(headers: IncomingHttpHeaders, index = 0): WebIdentity | undefined {
+    const session = this.verify(this.readSession(headers, index));
     if (session === undefined || hasExpired(session.identity.expiresAt)) return undefined;
     const { signedInAt } = session;
     const identity = { ...session.identity, webSessionStartMs: signedInAt };
@@ -164,8 +182,9 @@ export class WebUiSignIn {
    */
   prepareSignOut(
     headers: IncomingHttpHeaders,
+    index = 0,
   ): { readonly identity: WebIdentity; readonly session: EndedSession } | undefined {
-    const session = this.verify(this.readSession(headers));
+    const session = this.verify(this.readSession(headers, index));
     if (session === undefined) return undefined;
     const { identity, signedInAt } = session;
     const expires_at = new Date(Date.now() + SIGN_OUT_RETENTION_MS).toISOString();
@@ -174,7 +193,7 @@ export class WebUiSignIn {
 
   /** Renews a cookie that is at least a day old, so that it doesn't expire while in use. */
   renewCookie(headers: IncomingHttpHeaders): string | undefined {
-    const session = this.verify(this.readCookie(headers));
+    const session = this.verify(this.readCookie(headers).split('~')[0] ?? '');
     const isOld = session !== undefined && Date.now() - session.renewedAt > DAY_MS;
     return isOld ? this.formatCookie(this.createSession(session.identity, session.signedInAt)) : undefined;
   }
@@ -186,8 +205,9 @@ export class WebUiSignIn {
     return headers.origin === undefined ? site !== undefined : isSameOrigin(headers.origin, headers.host);
   }
 
-  private readSession(headers: IncomingHttpHeaders): string {
-    return readTabSession(headers) ?? (this.isFromWebUi(headers) ? this.readCookie(headers) : '');
+  private readSession(headers: IncomingHttpHeaders, index = 0): string {
+    const sessions = readTabSession(headers) ?? (this.isFromWebUi(headers) ? this.readCookie(headers) : '');
+    return sessions.split('~')[index] ?? '';
   }
 
   /** Builds the value of a cookie or tab session. */

@@ -12,7 +12,7 @@ import type { SignInContext } from '../../sign-in/sign-in-context';
 import { SignInError } from '../../sign-in/sign-in-error';
 import { requireConfirmedAccess } from '../../state/unconfirmed-access';
 import type { Redemption } from '../access/web-ui-sign-in';
-import { getAuditName, type SessionIdentity } from '../common/authenticator';
+import { findTrustError, getAuditName, type SessionIdentity } from '../common/authenticator';
 import { allowOnly, readJsonBody, type Reply } from '../common/http-responses';
 import { RateLimiter } from '../common/rate-limiter';
 import type { SessionContext } from '../sessions/session';
@@ -63,13 +63,13 @@ export class WebSignInRoutes {
     };
   }
 
-  describeUser(identity: SessionIdentity): SignedIn {
+  describeUser(identity: SessionIdentity, hasAdminSession = false): SignedIn {
     const hub = { hub: this.context.engine.hubId, web_address: this.context.getWebAddress() };
     const replies = findReplyAccess(identity);
     if (identity.kind !== 'client' && identity.kind !== 'machine')
       return { ...hub, name: 'operator', operator: true, replies };
 
-    const user = { ...hub, name: identity.client, operator: identity.role === 'operator', replies };
+    const user = { ...hub, name: identity.client, operator: hasAdminSession || identity.role === 'operator', replies };
     if (identity.kind === 'client') return { ...user, project: identity.project };
     // A single sign-on has an end, and a link's session has none.
     return identity.isBrowser === true && identity.expiresAt === undefined ? { ...user, needs_link: true } : user;
@@ -98,11 +98,20 @@ export class WebSignInRoutes {
         : await this.redeemCode(typeof code === 'string' ? code : '');
     if (redemption === undefined) return gate.rejectUnauthenticated(request);
 
-    const { identity, cookie, session } = redemption;
-    const user = this.describeUser({ ...identity, credential: 'page' });
+    const isAdmin = redemption.identity.kind === 'admin';
+    const keepsUser = isAdmin && signedIn !== undefined && this.readsEverything(signedIn);
+    const { identity, cookie, session } = keepsUser ? signIn.addToUserSession(request.headers, redemption) : redemption;
+    const user = this.describeUser({ ...identity, credential: 'page' }, isAdmin);
     if (needsTabSession(request.headers)) return { ...user, session };
     response.setHeader('set-cookie', cookie);
     return user;
+  }
+
+  /** Whether this is a user who can read all that `ctx hub open` promises. */
+  private readsEverything(identity: SessionIdentity): boolean {
+    const { types, origins } = this.context.auth.getReadFilter(identity);
+    const problem = types ?? origins ?? findTrustError(this.context.engine, identity);
+    return problem === undefined && findReplyAccess(identity) !== 'no_user';
   }
 
   startSso(query: URLSearchParams, request: IncomingMessage, response: ServerResponse): Promise<Reply> {
@@ -184,11 +193,10 @@ export class WebSignInRoutes {
     const { signIn, engine, audit } = this.context;
     // If this node doesn't recognize the session, catch up first, because another node may just have started it.
     if (signIn.hasSession(headers) && signIn.prepareSignOut(headers) === undefined) await engine.catchUp();
-    const signOut = signIn.prepareSignOut(headers);
-    if (signOut === undefined) return;
-    const { identity, session } = signOut;
-    await executeCommand(engine, { kind: 'sign_out', session, at: this.context.now().toISOString() }, 'applied');
-    audit.note('sign_out', { by: getAuditName(identity), client_id: identity.id });
+    for (const { identity, session } of [1, 0].flatMap((index) => signIn.prepareSignOut(headers, index) ?? [])) {
+      await executeCommand(engine, { kind: 'sign_out', session, at: this.context.now().toISOString() }, 'applied');
+      audit.note('sign_out', { by: getAuditName(identity), client_id: identity.id });
+    }
   }
 
   private async redeemCode(code: string): Promise<Redemption | undefined> {

@@ -195,12 +195,13 @@ export class WebUiRoutes {
     const renewedCookie = signIn.renewCookie(request.headers);
     if (renewedCookie !== undefined) response.setHeader('set-cookie', renewedCookie);
 
-    if (path === WEB_SIGN_IN_PATH) return this.signInRoutes.describeUser(identity);
-    const isOperator = hasPermission(identity, 'page_hub');
+    const operator = hasPermission(identity, 'page_hub') ? identity : signIn.identifyAdmin(request.headers);
+    const isOperator = operator !== undefined;
+    if (path === WEB_SIGN_IN_PATH) return this.signInRoutes.describeUser(identity, isOperator);
     if (path === '/v1/hub') {
       if (!isOperator) return 404;
-      if (isPost) return this.administer(identity, request);
-      return { ...(await this.getOverview()), hidden_updates: listHiddenUpdates(this.context, identity) };
+      if (isPost) return this.administer(operator, request);
+      return { ...(await this.getOverview()), hidden_updates: listHiddenUpdates(this.context, operator) };
     }
 
     if (!hasPermission(identity, 'page_entries') || auth.access(identity)?.pending === true) return 403;

@@ -206,6 +206,7 @@ export const ADMIN_REQUESTS: { readonly [K in AdminRequestKind]: AdminRequestRul
   person_role: {
     permissions: OPERATORS,
     cost: 5,
+    isInWebUi: true,
     handle: async ({ peopleAdmin, engine }, request, caller) => ({
       ...(await peopleAdmin.changeRole(request, caller)),
       ...(await reportUnconfirmedNodes(engine)),
