@@ -8,7 +8,7 @@ import { INVITATION_PATTERN, isInvitationTo } from '../../core/model/protocol/in
 import { getPersonName } from '../../core/model/protocol/roles';
 import { BEHIND_NOTICE, WEB_UI_HOST } from '../../core/model/protocol/web-api';
 import { HubScreen } from './admin/hub-dashboard';
-import { Icon, Link, formatTime } from './common/components';
+import { Icon, Link } from './common/components';
 import { copyLink } from './common/copy-link';
 import { CloseButton, Dialog } from './common/dialogs';
 import { Facets } from './common/facets';
@@ -19,10 +19,12 @@ import { forYouCount, ForYouScreen } from './inbox/for-you';
 import { ProjectHomePane } from './projects/project-home';
 import { ProjectsScreen } from './projects/projects';
 import { RulesScreen } from './rules/rules';
-import { InvitationScreen, LinkScreen, SignIn, SignOutButton, AwaitingApproval } from './sign-in';
+import { InvitationScreen, LinkScreen, OperatorSignIn, SignIn, SignOutButton, AwaitingApproval } from './sign-in';
 import * as state from './state/state';
 
 /* Layout. */
+
+const HubOrSignIn = (): JSX.Element => (state.hubOverview.value === null ? <OperatorSignIn /> : <HubScreen />);
 
 /** Each screen's shortcut is `g` followed by the first letter of its name. */
 const SCREENS = [
@@ -30,39 +32,33 @@ const SCREENS = [
   { name: 'For you', href: '/for-you', screen: 'for-you', View: ForYouScreen },
   { name: 'Projects', href: '/projects', screen: 'projects', View: ProjectsScreen },
   { name: 'Rules', href: '/rules', screen: 'rules', View: RulesScreen },
-  { name: 'Hub', href: '/hub', screen: 'hub', View: HubScreen },
+  { name: 'Hub', href: '/hub', screen: 'hub', View: HubOrSignIn },
 ] as const;
 
 function listScreens(): readonly (typeof SCREENS)[number][] {
-  const { operator = false, replies = 'no_user' } = state.currentUser.value ?? {};
-  return SCREENS.filter(
-    ({ screen }) => (screen !== 'hub' || operator) && (screen !== 'for-you' || replies !== 'no_user'),
-  );
+  const { replies = 'no_user' } = state.currentUser.value ?? {};
+  return SCREENS.filter(({ screen }) => screen !== 'for-you' || replies !== 'no_user');
 }
 
 /** Whether the sidebar shows a screen. Rules is shown only if there are rules, or while it is open. */
 const isListed = ({ screen }: (typeof SCREENS)[number]): boolean =>
   screen !== 'rules' || state.rulesExist.value?.exist === true || state.screen.value === 'rules';
 
-function ConnectionState(): JSX.Element {
-  const offlineSince = state.offlineSince.value;
-  let problem = state.isBehind.value ? 'May be out of date' : undefined;
-  if (offlineSince !== undefined) problem = `Offline since ${formatTime(offlineSince.getTime())}`;
-  return (
-    <span role="status" class={problem === undefined ? 'live' : 'offline'}>
-      {problem ?? 'Live'}
-    </span>
-  );
+function describeProblem(): readonly [problem: string, advice: string] | undefined {
+  const error = state.loadError.value;
+  if (state.isOffline.value)
+    return ['The hub isn’t responding.', 'This page will update by itself when the hub is back.'];
+  if (error !== undefined) return ['This page couldn’t be loaded completely.', error];
+  return state.isBehind.value ? ['This page may be out of date.', BEHIND_NOTICE] : undefined;
 }
 
-function ProblemBanner(): JSX.Element | null {
-  const error = state.loadError.value;
-  if (error === undefined && !state.isBehind.value) return null;
+/** A problem is stated only once, above the page or in its place. */
+function ConnectionState(): JSX.Element {
+  if (describeProblem() !== undefined) return <></>;
   return (
-    <p class="notice banner" role="alert">
-      <b>{error === undefined ? 'This page may be out of date.' : 'This page couldn’t be loaded completely.'}</b>{' '}
-      {error ?? BEHIND_NOTICE}
-    </p>
+    <span role="status" class={state.isConnected.value ? 'live' : 'offline'}>
+      {state.isConnected.value ? 'Live' : 'Connecting…'}
+    </span>
   );
 }
 
@@ -83,7 +79,7 @@ function Sidebar(): JSX.Element {
             <li key={name}>
               <Link href={href} current={screen === currentScreen}>
                 <Icon name={screen} />
-                {name}
+                {screen === 'hub' && user?.operator !== true ? 'Invite' : name}
                 {screen === 'for-you' && forYouCount.value > 0 ? <span class="count"> {forYouCount.value}</span> : null}
                 {screen === 'hub' && state.hasProblems.value ? (
                   <span class="dot" role="img" aria-label="needs attention" />
@@ -342,12 +338,28 @@ function Page(): JSX.Element {
   // The Entries screen shows the home page of a project with guides, because the tree of guides is in its list.
   const hasTree = project !== undefined && state.projectHome.value?.guides !== undefined;
   const { View } = (hasTree ? undefined : currentScreen) ?? SCREENS[0];
+  const view = project === undefined || hasTree ? <View /> : <ProjectHomePane key={project} project={project} />;
+  const [problem, advice] = describeProblem() ?? [];
+  const hasFailed = (state.isOffline.value || state.loadError.value !== undefined) && state.isScreenBlank.value;
   return (
     <>
-      <ProblemBanner />
+      {problem === undefined || hasFailed ? null : (
+        <p class="notice banner" role="alert">
+          <b>{problem}</b> {advice}
+        </p>
+      )}
       <div class={state.isPageOpen.value || hasTree ? 'frame open' : 'frame'}>
         <Sidebar />
-        {project === undefined || hasTree ? <View /> : <ProjectHomePane key={project} project={project} />}
+        {hasFailed ? (
+          <main class="wide-screen">
+            <div role="alert">
+              <h1>{problem}</h1>
+              <p class="summary">{advice}</p>
+            </div>
+          </main>
+        ) : (
+          view
+        )}
         {state.dialog.value}
       </div>
     </>

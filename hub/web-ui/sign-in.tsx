@@ -73,32 +73,23 @@ export function LinkScreen({
   );
 }
 
-export function SignIn(): JSX.Element {
-  const options = useSignal<SignInOptions | undefined>(undefined);
-  useEffect(() => void state.fetchSignInOptions().then((value) => (options.value = value)), [options]);
+function CodeForm({ command, onSignedIn }: { readonly command: string; readonly onSignedIn: () => void }): JSX.Element {
   useEffect(() => state.onSignInElsewhere(() => location.reload()), []);
-  const reason = state.signOutReason.value || (options.value?.session_ended === true ? state.SESSION_ENDED : '');
   const errorMessage = useSignal('');
   const codeInput = useRef<HTMLInputElement>(null);
 
   const send = async (code: string): Promise<void> => {
     errorMessage.value = '';
     const isSignedIn = await state.signIn(code).catch(() => undefined);
-    if (isSignedIn === true) state.refresh();
+    if (isSignedIn === true) onSignedIn();
     else if (isSignedIn === undefined) errorMessage.value = 'The hub isn’t responding. Try again in a moment.';
     else
-      errorMessage.value =
-        'This code is invalid or has expired. Codes work once and last one minute. Run ctx open to get a new one.';
+      errorMessage.value = `This code is invalid or has expired. Codes work once and last one minute. Run ${command} to get a new one.`;
   };
 
   return (
-    <main class="center">
-      <h1>Sign in to {location.hostname}</h1>
-      {reason !== '' && <p role="status">{reason}</p>}
-      {options.value && <BrowserSignIn {...options.value} />}
-      <h2>If you use ctx</h2>
-      <p>In a project connected to this hub, run:</p>
-      <pre tabIndex={0}>ctx open{state.selectedSequence.value > 0 ? ` ${state.selectedSequence.value}` : ''}</pre>
+    <>
+      <pre tabIndex={0}>{command}</pre>
       <form
         onSubmit={(event) => {
           event.preventDefault();
@@ -112,9 +103,38 @@ export function SignIn(): JSX.Element {
         </button>
       </form>
       <p role="alert">{errorMessage.value}</p>
+    </>
+  );
+}
+
+export function SignIn(): JSX.Element {
+  const options = useSignal<SignInOptions | undefined>(undefined);
+  useEffect(() => void state.fetchSignInOptions().then((value) => (options.value = value)), [options]);
+  const reason = state.signOutReason.value || (options.value?.session_ended === true ? state.SESSION_ENDED : '');
+  const sequence = state.selectedSequence.value;
+  return (
+    <main class="center">
+      <h1>Sign in to {location.hostname}</h1>
+      {reason !== '' && <p role="status">{reason}</p>}
+      {options.value && <BrowserSignIn {...options.value} />}
+      <h2>If you use ctx</h2>
+      <p>In a project connected to this hub, run:</p>
+      <CodeForm command={sequence > 0 ? `ctx open ${sequence}` : 'ctx open'} onSignedIn={state.refresh} />
     </main>
   );
 }
+
+/** What the Hub screen shows to a user who isn't an operator. */
+export const OperatorSignIn = (): JSX.Element => (
+  <main class="wide-screen">
+    <div class="center">
+      <h1>Invite a user</h1>
+      <p>Only operators can invite users and manage the hub. If you have that role, sign in again.</p>
+      <p>If you host this hub, run this on its machine:</p>
+      <CodeForm command="ctx hub open" onSignedIn={() => location.reload()} />
+    </div>
+  </main>
+);
 
 export function SignOutButton(): JSX.Element {
   const isSending = useSignal(false);

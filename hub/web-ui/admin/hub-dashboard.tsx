@@ -270,14 +270,7 @@ export function HubScreen(): JSX.Element {
     return () => clearInterval(timer);
   }, []);
 
-  if (overview === null)
-    return (
-      <main class="wide-screen">
-        <h1>Hub</h1>
-        <p class="summary">Only operators can see this page.</p>
-      </main>
-    );
-  if (overview === undefined) return <main class="wide-screen" />;
+  if (!overview) return <main class="wide-screen" />;
 
   const [heading, details] = summarizeHealth(overview);
   return (

@@ -3,8 +3,10 @@
 import { signal, useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { getErrorMessage } from '../../../core/base/errors';
+import { MAX_PROJECT_LENGTH } from '../../../core/base/limits';
 import { shellCommand } from '../../../core/base/shell-quote';
 import { DAY_MS, HOUR_MS } from '../../../core/base/units';
+import { sanitizeName } from '../../../core/model/entry/entry';
 import { describeExistingUser, suggestOtherName } from '../../../core/model/protocol/existing-user';
 import { buildInvitationLink } from '../../../core/model/protocol/invitation-link';
 import { describeUnconfirmedNodes } from '../../../core/model/protocol/unconfirmed-nodes';
@@ -45,8 +47,13 @@ const InvitationFields = ({ line }: { readonly line: string }): JSX.Element => (
   </>
 );
 
+/** Text that gives no name stays as it is, so that the hub says what is wrong with it. */
+const toUserName = (text: string): string => sanitizeName(text, MAX_PROJECT_LENGTH) || text.trim();
+
 const findUser = (name: string): PersonRow | undefined =>
-  state.hubOverview.value?.people.find((person) => person.name === name.trim());
+  state.hubOverview.value?.people.find((person) => person.name === name);
+
+const parseRole = (choice?: string): 'reader' | 'writer' => (choice === 'writer' ? 'writer' : 'reader');
 
 /** Creates an invitation. The invite code is shown only once, because the hub stores only the code's digest. */
 async function invite({
@@ -55,18 +62,14 @@ async function invite({
   uses,
   same,
 }: Readonly<Partial<Record<string, string>>>): Promise<JSX.Element> {
-  const name = input.trim();
+  const name = toUserName(input);
   // Another operator may have invited the name since this page was loaded.
   await state.loadResource('/v1/hub');
   const user = findUser(name);
   if (user !== undefined && same !== name) throw new Error(`The name ${name} is taken.`);
 
-  const options =
-    user?.role !== undefined
-      ? { role: user.role }
-      : { role: role === 'reader' ? ('reader' as const) : ('writer' as const) };
   const browser = uses === 'browser';
-  const request = { name, ...options, ...(browser && { browser }) };
+  const request = { name, role: user?.role ?? parseRole(role), ...(browser && { browser }) };
   const {
     line,
     role: givenRole,
@@ -113,9 +116,25 @@ const SameUserQuestion = ({ user }: { readonly user: PersonRow }): JSX.Element =
   </>
 );
 
+const RoleChoice = ({ role, hidden }: { readonly role: string; readonly hidden?: boolean }): JSX.Element => (
+  <div hidden={hidden}>
+    <fieldset>
+      <legend>Access</legend>
+      <label>
+        <input type="radio" name="role" value="writer" required defaultChecked={role === 'writer'} /> Read, reply and
+        share
+      </label>
+      <label>
+        <input type="radio" name="role" value="reader" defaultChecked={role === 'reader'} /> Read only
+      </label>
+    </fieldset>
+  </div>
+);
+
 function InviteDialog(): JSX.Element {
-  const name = useSignal('');
-  const user = findUser(name.value);
+  const text = useSignal('');
+  const name = toUserName(text.value);
+  const user = findUser(name);
   return (
     <ConfirmDialog title="Invite a user" verb="Invite" send={invite}>
       <label>
@@ -127,30 +146,41 @@ function InviteDialog(): JSX.Element {
           placeholder="ada"
           autocomplete="off"
           spellcheck={false}
-          onInput={(event) => (name.value = event.currentTarget.value)}
+          onInput={(event) => (text.value = event.currentTarget.value)}
         />
       </label>
+      {name === text.value.trim() ? null : <p role="status">The name will be {name}.</p>}
       {user === undefined ? null : <SameUserQuestion key={user.name} user={user} />}
       <fieldset>
         <legend>They will use</legend>
         <label>
-          <input type="radio" name="uses" value="ctx" checked /> VS Code or a terminal
+          <input type="radio" name="uses" value="ctx" defaultChecked /> VS Code or a terminal
         </label>
         <label>
           <input type="radio" name="uses" value="browser" /> Only a browser
         </label>
       </fieldset>
-      {user?.role !== undefined ? null : (
-        <fieldset>
-          <legend>Access</legend>
-          <label>
-            <input type="radio" name="role" value="writer" checked /> Read, reply and share
-          </label>
-          <label>
-            <input type="radio" name="role" value="reader" /> Read only
-          </label>
-        </fieldset>
-      )}
+      <RoleChoice role="writer" hidden={user?.role !== undefined} />
+    </ConfirmDialog>
+  );
+}
+
+function RoleDialog({ name, role }: { readonly name: string; readonly role: string }): JSX.Element {
+  const send = async (fields: Readonly<Partial<Record<string, string>>>): Promise<JSX.Element> => {
+    const request = { name, role: parseRole(fields['role']) };
+    const { person, unconfirmed_nodes: nodes } = await state.sendAdminRequest('person_role', request);
+    return (
+      <p>
+        {name} has the {person.role} role. {nodes && describeUnconfirmedNodes(nodes)}
+      </p>
+    );
+  };
+  return (
+    <ConfirmDialog title={`Change ${name}’s role`} verb="Change" send={send}>
+      <RoleChoice role={role} />
+      <p>
+        The operator role is given only on the hub’s machine: <code>ctx hub role {name} operator</code>
+      </p>
     </ConfirmDialog>
   );
 }
@@ -235,9 +265,14 @@ function Row({ person: { name, projects, role, last_seen, invited } }: { readonl
       <td class="last">{last_seen === undefined ? '' : formatShortDate(last_seen)}</td>
       <td class="action">
         {role === undefined ? null : (
-          <button type="button" onClick={() => (state.dialog.value = <RemoveDialog name={name} />)}>
-            Remove…<span class="unseen"> {name}</span>
-          </button>
+          <>
+            <button type="button" onClick={() => (state.dialog.value = <RoleDialog name={name} role={role} />)}>
+              Role…<span class="unseen"> {name}</span>
+            </button>
+            <button type="button" onClick={() => (state.dialog.value = <RemoveDialog name={name} />)}>
+              Remove…<span class="unseen"> {name}</span>
+            </button>
+          </>
         )}
       </td>
     </tr>
@@ -287,7 +322,7 @@ export function PeopleSection({
               </th>
             ))}
             <th scope="col">
-              <span class="unseen">Remove</span>
+              <span class="unseen">Actions</span>
             </th>
           </tr>
         </thead>

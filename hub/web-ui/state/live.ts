@@ -1,17 +1,19 @@
 /** Live updates use the same WebSocket protocol as other clients. A tab disconnects while it is hidden. */
 
 import { signal } from '@preact/signals';
-import type { StoredMark } from '../../../core/model/entry/entry';
+import { isNoteKind, type StoredMark } from '../../../core/model/entry/entry';
 import { decodeMark } from '../../../core/model/entry/mark-form';
 import { TAB_SESSION_PROTOCOL } from '../../../core/model/protocol/web-api';
 import * as load from './loading';
-import { isBehind, offlineSince, TAB_SESSION_KEY } from './requests';
+import { isBehind, isOffline, TAB_SESSION_KEY } from './requests';
 import * as cache from './responses';
-import { indexedProject, openProject, screen } from './routing';
+import { openProject } from './routing';
 
 let socket: WebSocket | undefined;
+export const isConnected = signal(false);
+let reconnectTimer: ReturnType<typeof setTimeout> | undefined;
 let reconnectDelayMs = 1_000;
-const MAX_RECONNECT_DELAY_MS = 15_000;
+const MAX_RECONNECT_DELAY_MS = 5_000;
 /** How long to wait before refreshing, so that a burst of new entries triggers only one request. */
 const REFRESH_DELAY_MS = 250;
 let refreshTimer: ReturnType<typeof setTimeout> | undefined;
@@ -24,82 +26,86 @@ interface ServerMessage {
   readonly kind: string;
   readonly head?: unknown;
   readonly leaderless?: boolean;
+  readonly removed?: boolean;
   readonly entries?: readonly { readonly mark?: StoredMark; readonly origin?: string }[];
 }
 
-/**
- * Drops the cached entries and projects.
- * @param keptPaths what stays on screen until it has been reloaded
- */
-function dropCachedPages(keptPaths: readonly string[]): void {
-  // The open project stays until it is reloaded, so that the reader keeps their place.
-  const isOpen = (path: string): boolean =>
-    keptPaths.includes(path) || path === cache.getProjectPath(indexedProject.peek());
-  const mayBeStale = (path: string): boolean =>
-    path.startsWith(cache.getEntryPath('')) || path.startsWith(cache.getProjectPath());
-  cache.responses.value = new Map([...cache.responses.value].filter(([path]) => isOpen(path) || !mayBeStale(path)));
-}
-
-/** Reloads the open entry while it stays on screen. Any new version or note may change it, or a cached page. */
-function refreshPages(): void {
-  const openPath = cache.getEntryPath(cache.selectedEntry.peek()?.sequence ?? 0);
-  // A project's page is reloaded whenever it opens.
-  const projectPaths = [...cache.responses.peek().keys()].filter((path) => path.startsWith(cache.getProjectPath()));
-  dropCachedPages([openPath, cache.mentionsPath.peek(), cache.allNotesPath.peek(), ...projectPaths]);
-  void load.reloadOpenEntry();
-  if (cache.entryWithAllNotes.peek() !== undefined) load.showAllNotes();
-}
-
-/** Drops and reloads everything that may have text that was redacted or hidden. See {@link dropCachedPages}. */
-function dropStaleResponses(keptPaths: readonly string[]): void {
-  dropCachedPages(keptPaths);
-  void load.reloadOpenEntry();
-  void load.loadGuide();
-  load.forgetListedQuery();
-  void load.loadResource(cache.RULES_EXIST_PATH);
-  if (screen.peek() !== 'rules') cache.storeResponse(cache.RULES_PATH, undefined);
-}
-
-/**
- * Handles a WebSocket message: `hello` on connecting, `leader` when the node gains or loses its leader, and `entries`
- * for new entries. A mark is a log entry that hides, unhides or redacts other entries.
- */
-function receive({ kind, head, leaderless = false, entries = [] }: ServerMessage): void {
-  if (kind === 'mention_state') load.loadForYou();
-  if (kind === 'hello' || kind === 'leader') isBehind.value = leaderless;
-  if (kind === 'hello') {
-    socket?.send(
-      JSON.stringify({ kind: 'listen', request: 1, cursor: head, watch_leader: true, watch_mentions: true }),
-    );
-    reconnectDelayMs = 1_000;
-    offlineSince.value = undefined;
-  } else if (kind !== 'entries' || entries.length === 0) return;
-
-  // A reply takes no text away, so the open entry can stay on screen while it is reloaded.
-  const hasMark = entries.some(({ mark }) => mark !== undefined && decodeMark(mark).kind !== 'reply');
-  if (hasMark) {
-    // Cancel a pending list request. Its response has the whole text of its first entry, and could bring that text back.
-    load.abortListRequest();
-    dropStaleResponses([]);
-  }
-  // Entries may have been redacted or hidden while the tab was disconnected.
-  if (kind === 'hello') dropStaleResponses([cache.getEntryPath(cache.selectedEntry.peek()?.sequence ?? 0)]);
-
-  // A project's home page doesn't change when other projects get entries.
-  const project = openProject.peek();
-  isScreenStale ||=
-    project === undefined ||
-    kind === 'hello' ||
-    entries.some(({ origin, mark }) => origin === project || mark !== undefined);
-
+/** Reloads what is on screen, where it stays meanwhile. Any new version or note may change it, or a cached entry. */
+function refreshSoon(): void {
   refreshTimer ??= setTimeout(() => {
     refreshTimer = undefined;
-    refreshPages();
+    cache.dropResponses((path) => path.startsWith(cache.getEntryPath('')) && !cache.isShown(path));
+    void load.reloadOpenEntry();
+    if (cache.entryWithAllNotes.peek() !== undefined) load.showAllNotes();
     if (isScreenStale) load.refresh();
     else load.loadForYou();
     isScreenStale = false;
     if (cache.rulesExist.peek()?.exist !== true) void load.loadResource(cache.RULES_EXIST_PATH);
   }, REFRESH_DELAY_MS);
+}
+
+/** Reloads all that is on screen, and drops the rest. */
+function refreshAll(): void {
+  cache.dropResponses((path) => !cache.isShown(path));
+  load.forgetListedQuery();
+  void load.loadGuide();
+  if (cache.mentions.peek() !== undefined) void load.loadMentions();
+  void load.loadResource(cache.RULES_EXIST_PATH);
+  isScreenStale = true;
+  refreshSoon();
+}
+
+/** Handles a WebSocket message. A mark is a log entry that flags, replies to, hides, unhides or redacts others. */
+function receive({ kind, head, leaderless = false, removed = false, entries = [] }: ServerMessage): void {
+  if (kind === 'mention_state') load.loadForYou();
+  if (kind === 'hello' || kind === 'leader') isBehind.value = leaderless;
+  if (kind === 'hello') {
+    const watches = { watch_leader: true, watch_mentions: true, watch_guides: true };
+    socket?.send(JSON.stringify({ kind: 'listen', request: 1, cursor: head, ...watches }));
+    reconnectDelayMs = 1_000;
+    isConnected.value = true;
+  }
+
+  const markKinds = entries.flatMap(({ mark }) => (mark === undefined ? [] : decodeMark(mark).kind));
+  if (removed || !markKinds.every(isNoteKind)) {
+    cache.noteErasure();
+    // It takes several requests, and may already have the text from one of them.
+    load.abortListRequest();
+  }
+  // Before a `hello`, the tab may have missed anything.
+  if (kind === 'hello' || kind === 'guides_changed' || markKinds.some((mark) => mark !== 'reply')) refreshAll();
+  if (entries.length === 0) return;
+
+  // A project's home page doesn't change when other projects get entries.
+  const project = openProject.peek();
+  isScreenStale ||= project === undefined || markKinds.length > 0 || entries.some(({ origin }) => origin === project);
+  refreshSoon();
+}
+
+function reconnectSoon(): void {
+  if (reconnectTimer !== undefined || cache.currentUser.peek() === null) return;
+  reconnectTimer = setTimeout(() => void reconnect(), reconnectDelayMs);
+  reconnectDelayMs = Math.min(reconnectDelayMs * 2, MAX_RECONNECT_DELAY_MS);
+}
+
+/** Whether a request has got no answer since the last reload. The socket may have stayed open. */
+let hasMissedAnswer = false;
+isOffline.subscribe((value) => {
+  hasMissedAnswer ||= value;
+  if (value) reconnectSoon();
+});
+
+async function reconnect(): Promise<void> {
+  // This request reveals whether the hub is unreachable, or the user has been signed out or has another role.
+  await load.loadResource(cache.SIGN_IN_PATH);
+  reconnectTimer = undefined;
+  if (isOffline.peek()) {
+    reconnectSoon();
+    return;
+  }
+  if (hasMissedAnswer && cache.currentUser.peek()) refreshAll();
+  hasMissedAnswer = false;
+  connect();
 }
 
 export function connect(): void {
@@ -111,11 +117,8 @@ export function connect(): void {
   newSocket.onmessage = ({ data }: MessageEvent<string>) => receive(JSON.parse(data) as ServerMessage);
   newSocket.onclose = () => {
     socket = undefined;
-    if (document.hidden || cache.currentUser.peek() === null) return;
-    offlineSince.value ??= new Date();
-    // This request reveals whether the hub is unreachable, or the user has been signed out or has another role.
-    setTimeout(() => void load.loadResource(cache.SIGN_IN_PATH).then(connect), reconnectDelayMs);
-    reconnectDelayMs = Math.min(reconnectDelayMs * 2, MAX_RECONNECT_DELAY_MS);
+    isConnected.value = false;
+    if (!document.hidden) reconnectSoon();
   };
 }
 

@@ -69,17 +69,26 @@ async function loadList(): Promise<void> {
   );
   if (!list || signal.aborted || cache.currentUser.peek() === null) return;
 
+  // Keep the rows that were loaded during scrolling, so the user doesn't lose their place when a new entry arrives.
+  const shownList = shownQuery.peek() === query ? cache.entryList.peek() : undefined;
+  const hasMore = list.rows.length < list.total;
+  const previousRows = listedQuery === query && hasMore ? (shownList?.rows ?? []) : [];
+  const overlapIndex = previousRows.findIndex(({ sequence }) => sequence === list.rows.at(-1)?.sequence);
+  const scrolledRows = overlapIndex === -1 ? [] : previousRows.slice(overlapIndex + 1);
+  let wholeList: page.EntryList | undefined = { ...list, rows: [...list.rows, ...scrolledRows] };
+  // Those that can't be kept are loaded again.
+  for (let loaded = 0; shownList && loaded < countRows(wholeList).loaded;) {
+    ({ loaded } = countRows(wholeList));
+    if (loaded < Math.min(countRows(shownList).loaded, countRows(list).total))
+      wholeList = await addNextRows(wholeList, query, signal);
+    if (wholeList === undefined) return;
+  }
+
+  cache.storeResponse(cache.ENTRIES_PATH, wholeList);
   for (const [index, path] of recentPaths.entries()) cache.storeResponse(path, recentLists[index]);
   const { first, incomplete } = list;
   if (first !== undefined) cache.storeResponse(cache.getEntryPath(first.sequence), first);
   if (first !== undefined && query === '') localStorage.setItem(cache.LAST_SEEN_KEY, String(first.last));
-
-  // Keep the rows that were loaded during scrolling, so the user doesn't lose their place when a new entry arrives.
-  const hasMore = list.rows.length < list.total;
-  const previousRows = listedQuery === query && hasMore ? (cache.entryList.peek()?.rows ?? []) : [];
-  const overlapIndex = previousRows.findIndex(({ sequence }) => sequence === list.rows.at(-1)?.sequence);
-  const scrolledRows = overlapIndex === -1 ? [] : previousRows.slice(overlapIndex + 1);
-  cache.storeResponse(cache.ENTRIES_PATH, { ...list, rows: [...list.rows, ...scrolledRows] });
 
   listedQuery = query;
   shownQuery.value = query;
@@ -101,9 +110,9 @@ export async function loadGuide(): Promise<void> {
   // `+`, which have a meaning in a query.
   const [, , project = '', ...segments] = requested.replaceAll(/[&+]/g, encodeURIComponent).split('/');
   const path = `${cache.GUIDE_PATH}?project=${project}&path=${segments.join('/')}&guides=none`;
-  let problem = 'failed';
+  let problem = 'missing';
   const guide = await getJson(path, undefined, (body) => (problem = 'held' in body ? 'held' : 'missing'));
-  if (requested === cache.openGuidePage.peek() && cache.currentUser.peek() !== null)
+  if (guide !== undefined && requested === cache.openGuidePage.peek() && cache.currentUser.peek() !== null)
     cache.storeResponse(cache.GUIDE_PATH, { page: requested, guide: guide ?? undefined, problem });
 }
 
@@ -117,6 +126,15 @@ export function countRows({ rows, total, guides = [], guide_total = 0 }: page.En
     : { loaded: rows.length, total };
 }
 
+async function addNextRows(list: page.EntryList, query: string, signal?: AbortSignal) {
+  const path = `${cache.ENTRIES_PATH}${query}${query === '' ? '?' : '&'}after=${countRows(list).loaded}`;
+  const nextPage = await getJson<page.EntryList>(path, signal);
+  if (!nextPage) return undefined;
+  const loadedSequences = new Set(list.rows.map(({ sequence }) => sequence));
+  const rows = [...list.rows, ...nextPage.rows.filter(({ sequence }) => !loadedSequences.has(sequence))];
+  return { ...list, total: nextPage.total, rows, guides: [...(list.guides ?? []), ...(nextPage.guides ?? [])] };
+}
+
 let isLoadingMore = false;
 
 export async function loadMore(): Promise<void> {
@@ -126,16 +144,11 @@ export async function loadMore(): Promise<void> {
   if (loaded >= total) return;
   isLoadingMore = true;
   const query = route.toApiQuery(route.filters.peek());
-  const nextPage = await getJson<page.EntryList>(
-    `${cache.ENTRIES_PATH}${query}${query === '' ? '?' : '&'}after=${loaded}`,
-  );
+  const list = await addNextRows(previousList, query);
   isLoadingMore = false;
   // Discard the response if the list changed, because new entries may have shifted the offsets.
-  if (!nextPage || cache.entryList.peek() !== previousList) return;
-  const loadedSequences = new Set(previousList.rows.map(({ sequence }) => sequence));
-  const rows = [...previousList.rows, ...nextPage.rows.filter(({ sequence }) => !loadedSequences.has(sequence))];
-  const guides = [...(previousList.guides ?? []), ...(nextPage.guides ?? [])];
-  cache.storeResponse(cache.ENTRIES_PATH, { ...previousList, total: nextPage.total, rows, guides });
+  if (list && cache.entryList.peek() === previousList && listedQuery === query)
+    cache.storeResponse(cache.ENTRIES_PATH, list);
 }
 
 async function loadAdoption(): Promise<void> {
@@ -182,9 +195,10 @@ export async function reloadOpenEntry(): Promise<void> {
 
   const newer = cache.selectedEntry.peek()?.replaced_by;
   if (!wasNewest || newer === undefined || location.pathname === route.pinnedPath) return;
-  await loadResource(cache.getEntryPath(newer.sequence));
-  if (route.selectedSequence.peek() !== sequence || !cache.responses.peek().get(cache.getEntryPath(newer.sequence)))
-    return;
+  const newerPath = cache.getEntryPath(newer.sequence);
+  if (cache.entryWithAllNotes.peek()) await loadResource(`${newerPath}?notes=all`);
+  await loadResource(newerPath);
+  if (route.selectedSequence.peek() !== sequence || !cache.responses.peek().get(newerPath)) return;
   openedSequences.set(newer.sequence, getPageKey(sequence));
   const query = new URLSearchParams(location.search);
   query.delete(ID_PARAM);
@@ -214,6 +228,7 @@ export function loadScreen(): void {
 
 interface ResponseKinds {
   readonly person_invite: 'invited';
+  readonly person_role: 'person';
   readonly person_remove: 'removed';
   readonly mark: 'marked';
   readonly unhide_notes: 'unhide_notes';

@@ -38,7 +38,7 @@ function scrollToPlace(): void {
   if (distances.every((distance) => distance < 1)) timer = setTimeout(stopReturning, SETTLE_MS);
 }
 
-function startReturning(): void {
+export function startReturning(): void {
   clearTimeout(timer);
   wantedTops = Array.isArray(history.state) ? (history.state as number[]) : undefined;
   scrollToPlace();

@@ -2,11 +2,12 @@
 
 import { signal } from '@preact/signals';
 import { BEHIND_HEADER, TAB_SESSION_HEADER } from '../../../core/model/protocol/web-api';
-import { currentUser, dialog, responses, SIGN_IN_PATH } from './responses';
+import { currentUser, dialog, dropOutdated, erasureCount, responses, SIGN_IN_PATH } from './responses';
 
 /** Whether access is denied because an operator hasn't approved this client yet. */
 export const isForbidden = signal(false);
-export const offlineSince = signal<Date | undefined>(undefined);
+/** Whether the latest request got no answer from the hub. */
+export const isOffline = signal(false);
 
 /** Storage key for the tab session, which the hub gives to a browser that can't keep the cookie. */
 export const TAB_SESSION_KEY = 'ctx-session';
@@ -48,22 +49,12 @@ export async function handleUnauthenticated(response: Response): Promise<void> {
 }
 
 export const UNAUTHENTICATED = 401;
-const SERVER_ERROR = 500;
 const FORBIDDEN = 403;
 export const NOT_FOUND = 404;
 export const UNAVAILABLE = 503;
 
-interface ServerError {
-  readonly code?: string;
-  readonly message?: string;
-}
-
-/** Returns the error in a 5xx response, if it comes from the hub itself. A proxy's error has a different body. */
-async function readServerError(response: Response): Promise<ServerError | undefined> {
-  if (response.status < SERVER_ERROR) return undefined;
-  const body = (await response.json().catch(() => undefined)) as { error?: ServerError } | undefined;
-  return body?.error;
-}
+/** A hub that is frozen, or behind a broken network, never refuses a request. */
+const TIMEOUT_MS = 30_000;
 
 let pendingCount = 0;
 
@@ -84,25 +75,35 @@ export async function getJson<T>(
   onNotFound?: (body: object) => void,
 ): Promise<T | null | undefined> {
   countPending(1);
+  const erasuresBefore = erasureCount;
   try {
-    const response = await fetchFromHub(path, { signal: signal ?? null });
-    const body = response.ok ? ((await response.json()) as T) : undefined;
-    offlineSince.value = undefined;
-    isForbidden.value = response.status === FORBIDDEN;
-    const error = await readServerError(response);
-    // A node that is past `--max-auth-age` sends this error without the header.
-    isBehind.value = response.headers.has(BEHIND_HEADER) || error?.code === 'no_leader';
-    if (error !== undefined) loadError.value = error.message;
+    const signals = [AbortSignal.timeout(TIMEOUT_MS), ...(signal ? [signal] : [])];
+    const response = await fetchFromHub(path, { signal: AbortSignal.any(signals) });
     if (response.status === UNAUTHENTICATED) await handleUnauthenticated(response);
-    if (response.status !== NOT_FOUND) return body;
-    onNotFound?.((await response.json()) as object);
-    return null;
+    isForbidden.value = response.status === FORBIDDEN;
+    const isDenied = response.status === UNAUTHENTICATED || response.status === FORBIDDEN;
+    // A proxy that can't reach the hub sends an error that isn't in the hub's format, so this throws.
+    const body = (isDenied ? undefined : await response.json()) as T & { error: { code: string; message: string } };
+    const problem = response.ok || isDenied || response.status === NOT_FOUND ? undefined : body.error.message;
+    if (erasureCount !== erasuresBefore) return await getJson(path, signal, onNotFound);
+
+    isOffline.value = false;
+    // A node that is past `--max-auth-age` sends this error without the header.
+    isBehind.value = response.headers.has(BEHIND_HEADER) || (problem !== undefined && body.error.code === 'no_leader');
+    if (response.ok) return body;
+    if (response.status === NOT_FOUND) {
+      onNotFound?.(body);
+      return null;
+    }
+    loadError.value = problem;
   } catch {
-    if (signal?.aborted !== true) offlineSince.value ??= new Date();
-    return undefined;
+    if (signal?.aborted === true) return undefined;
+    isOffline.value = true;
   } finally {
     countPending(-1);
   }
+  dropOutdated();
+  return undefined;
 }
 
 /** @param keepalive finishes a small request even if the tab is closed */

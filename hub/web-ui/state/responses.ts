@@ -8,6 +8,7 @@ import type { AdoptionReport } from '../../../core/model/protocol/adoption-api';
 import { ID_PARAM } from '../../../core/model/protocol/entry-link';
 import type * as page from '../../../core/model/protocol/web-api';
 import { FOR_YOU_PATH } from '../../../core/model/protocol/web-api';
+import { savePlace, startReturning } from './place';
 import * as route from './routing';
 
 /** Cached responses, keyed by path. A null value means that the resource doesn't exist or isn't accessible. */
@@ -85,15 +86,12 @@ export const passageLine = computed(
   () => topGuide.value?.line ?? Number(route.currentUrl.value.searchParams.get('line')),
 );
 export const GUIDE_PATH = '/v1/guide';
-/**
- * The response for the guide that was requested last. Other guides aren't cached, because no message tells a tab that a
- * guide has changed or was removed.
- */
+/** The response for the guide that was requested last. */
 const latestGuide = responseFor<{
   readonly page: string;
   readonly guide: page.GuideDetail | undefined;
   /** The reason that the guide can't be shown. */
-  readonly problem: 'missing' | 'held' | 'failed';
+  readonly problem: 'missing' | 'held';
 }>(GUIDE_PATH);
 /** The response for the open guide, or undefined while it loads. */
 export const guideResponse = computed(() =>
@@ -121,6 +119,54 @@ export const entryWithAllNotes = computed(
 );
 export const mentionsPath = computed(() => `${getEntryPath(selectedEntry.value?.sequence ?? 0)}/mentions`);
 export const mentions = computed(() => responses.value.get(mentionsPath.value) as page.IndexList | null | undefined);
+
+/** Whether what the URL names hasn't been loaded. */
+export const isScreenBlank = computed(() => {
+  if ((route.openProject.value ?? route.openFolder.value) !== undefined) return projectHome.value === undefined;
+  if (route.isPageOpen.value) return selectedEntry.value === undefined && guideResponse.value === undefined;
+  if (route.screen.value === 'rules') return adoptionReport.value === undefined;
+  return responses.value.get(`/v1/${route.screen.value}`) === undefined;
+});
+
+/** These have no text of an entry or a guide. */
+const TEXTLESS_PATHS = [SIGN_IN_PATH, RULES_EXIST_PATH, '/v1/hub', '/v1/projects'];
+
+export function dropResponses(isDropped: (path: string, body: unknown) => boolean): void {
+  const kept = [...responses.peek()].filter(([path, body]) => TEXTLESS_PATHS.includes(path) || !isDropped(path, body));
+  if (kept.length < responses.peek().size) responses.value = new Map(kept);
+}
+
+/** Whether a response is on screen. Such a one is replaced in place, so that the reader keeps their place. */
+export function isShown(path: string): boolean {
+  const entryPath = getEntryPath(route.selectedSequence.peek() || (selectedEntry.peek()?.sequence ?? 0));
+  const projectPath = getProjectPath(route.indexedProject.peek());
+  const pagePaths = [entryPath, allNotesPath.peek(), mentionsPath.peek(), projectPath, GUIDE_PATH, OVERVIEW_PATH];
+  return [...pagePaths, FOR_YOU_PATH].includes(path) || path.split('?')[0] === `/v1/${route.screen.peek()}`;
+}
+
+/** How often the hub has taken text away. A response that was requested before that may still have the text. */
+export let erasureCount = 0;
+/** For each such response, the number of the first erasure since it arrived. */
+const outdatedBy = new WeakMap<object, number>();
+/** How long such a response stays on screen if its replacement doesn't come. */
+const MAX_OUTDATED_MS = 5_000;
+
+export function noteErasure(): void {
+  const erasure = ++erasureCount;
+  for (const body of responses.peek().values())
+    if (body instanceof Object && !outdatedBy.has(body)) outdatedBy.set(body, erasure);
+  setTimeout(() => dropOutdated(erasure), MAX_OUTDATED_MS);
+}
+
+export function dropOutdated(lastErasure = erasureCount): void {
+  const previous = responses.peek();
+  dropResponses((_, body) => (outdatedBy.get(body as object) ?? Infinity) <= lastErasure);
+  if (responses.peek() === previous) return;
+  // The panes are emptied only in the next render. When they fill again, the reader is back at their place.
+  savePlace();
+  startReturning();
+}
+
 /** Whether the hub needs an operator's attention. */
 export const hasProblems = computed(
   () =>

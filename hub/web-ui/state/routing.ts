@@ -17,8 +17,10 @@ export const currentUrl = signal(new URL(location.href));
  */
 export const isPageFocusDue = signal(true);
 
-/** A link from elsewhere to one version stays on it. Any other open page follows its entry. */
-export const pinnedPath = currentUrl.peek().searchParams.has(LATEST_PARAM) ? undefined : location.pathname;
+const [arrival] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[];
+const isFromLink = arrival?.type === 'navigate' && !currentUrl.peek().searchParams.has(LATEST_PARAM);
+/** A link from elsewhere to one version stays on it. Any other open page follows its entry, as does a reloaded one. */
+export let pinnedPath = isFromLink ? location.pathname : undefined;
 
 /**
  * Goes to a URL within the web UI.
@@ -26,6 +28,7 @@ export const pinnedPath = currentUrl.peek().searchParams.has(LATEST_PARAM) ? und
  */
 export function navigate(href: string, replace = false): void {
   if (!replace) savePlace();
+  if (!replace) pinnedPath = undefined;
   stopReturning();
   history[replace ? 'replaceState' : 'pushState'](null, '', href);
   // A replacement normally leaves the focus alone. But one that happens before the page's title has appeared only

@@ -20,6 +20,7 @@ export async function startApp(): Promise<void> {
   route.isStart.subscribe(loadOverview);
 
   // Load the page that is open beside the list.
+  computed(() => route.currentUrl.value.pathname).subscribe(() => (requests.loadError.value = undefined));
   route.selectedSequence.subscribe((sequence) => {
     if (sequence > 0 && !cache.responses.peek().has(cache.getEntryPath(sequence)))
       void loadResource(cache.getEntryPath(sequence));

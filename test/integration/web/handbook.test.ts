@@ -66,7 +66,7 @@ describe('a handbook in the web UI', () => {
     const page = await open('/');
     await page.getByRole('link', { name: 'shop 1 entry and 7 guides' }).waitFor();
     await page.locator('#search:focus[placeholder="Search 1 entry and 7 guides"]').waitFor();
-    assert.deepEqual(await page.locator('.screens a').allInnerTexts(), ['Entries', 'For you', 'Projects']);
+    assert.deepEqual(await page.locator('.screens a').allInnerTexts(), ['Entries', 'For you', 'Projects', 'Invite']);
     assert.deepEqual(await page.locator('.list section h2').allInnerTexts(), ['Projects', 'Recent decisions']);
     await page.locator('.side').getByRole('link', { name: 'Guides 7' }).click();
     await page.getByText('Guides, last changed first').waitFor();
