@@ -40,6 +40,8 @@ describe("VS Code's Git", function () {
     bench = await openWorkbench({ ...setup, machineSettings });
     const project = { dir: makeProject(path.join(bench.dir, 'shop')), env: userEnv(bench.home) };
     writeFiles(project, { '.context/rules/timestamptz.md': TIMESTAMP_RULE, 'orders.sql': 'seen_at TIMESTAMP\n' });
+    // The extension itself runs Git only if it has a question, such as whether a branch's ADRs are in order.
+    writeFiles(project, { 'docs/adr/0001-use-utc.md': '# 1. Use UTC\n\n## Status\n\nAccepted\n\n## Context\n\nZones.\n' });
     git(project, 'init', '-q');
     commit(project);
 
