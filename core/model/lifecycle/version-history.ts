@@ -10,6 +10,7 @@ import { type Wording, WORDING } from '../entry/wording';
 import { parseRecordContent, renderRecordFields, toReadableText } from '../fields/record-content';
 import { isWithdrawal } from './draft-ends';
 import { findIntroducingVersion, isDraft, isMerge, type Lifecycle, type Lifecycles, type Version } from './lifecycle';
+import { findSuccessorReference } from './references';
 
 type Change =
   | 'shared'
@@ -30,6 +31,8 @@ export interface VersionChange {
   readonly client: string;
   readonly received_at: string;
   readonly change: Change;
+  /** Set if the change is `retired`, and the entry has a successor. */
+  readonly replaced?: true | undefined;
   /** Set for a draft. */
   readonly branch?: string | undefined;
   readonly removed: readonly string[];
@@ -116,7 +119,7 @@ function classifyRepeat(versions: readonly Version[], version: Version): Change 
   return isMerge(versions, version) ? 'merged' : 'repeated';
 }
 
-function listChanges({ versions, fields }: Lifecycle): VersionChange[] {
+function listChanges({ versions, shown, fields }: Lifecycle): VersionChange[] {
   const bases = listBaseVersions(versions);
   return versions.map((version, index) => {
     const { sequence, id, client = '', received_at = '', content, meta } = version;
@@ -136,9 +139,13 @@ function listChanges({ versions, fields }: Lifecycle): VersionChange[] {
     }
     // A page lists only the last few of an entry's versions, and most other callers need no lines at all.
     const getLines = lazy(() => compareLines(base.content, content));
+    const change = classifyEdit(version, base);
+    // A successor may claim the entry without being named in it.
+    const successor = (content === shown.content ? fields.successor : undefined) ?? findSuccessorReference(content);
     return {
       ...header,
-      change: classifyEdit(version, base),
+      change,
+      replaced: change === 'retired' && successor !== undefined ? true : undefined,
       get removed() {
         return getLines().removed;
       },
@@ -160,14 +167,15 @@ export function buildVersionHistory(lifecycles: Lifecycles, lifecycle: Lifecycle
   };
 }
 
-function describeAction(change: Change, type: EntryType, wording: Wording): string {
+function describeAction(change: Change, type: EntryType, wording: Wording, isReplaced = false): string {
   if (change === 'repeated') return `went back to ${wording.currentText}`;
+  if (isReplaced && type !== 'task') return wording.replacementVerb;
   return change === 'retired' ? getEndingVerb(type) : change;
 }
 
 /** Says who did what, such as `bob edited, as a draft on the branch try-air`. */
 export function describeVersionChange(
-  { client, change, branch }: Pick<VersionChange, 'client' | 'change' | 'branch'>,
+  { client, change, branch, replaced }: Pick<VersionChange, 'client' | 'change' | 'branch' | 'replaced'>,
   type: EntryType,
   wording = WORDING,
 ): string {
@@ -177,5 +185,5 @@ export function describeVersionChange(
   const name = toSafeName(getPersonName(client));
   if (change === 'withdrawn') return `${name} withdrew the draft${formatBranchSuffix(branch ?? '')}`;
   const draftSuffix = branch === undefined ? '' : `, as a draft${formatBranchSuffix(branch)}`;
-  return `${name} ${describeAction(change, type, wording)}${draftSuffix}`;
+  return `${name} ${describeAction(change, type, wording, replaced)}${draftSuffix}`;
 }

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { REREAD_TOOL } from '../../../../../core/model/entry/mirror-meta';
 import { Lifecycles, type Version, type Versions } from '../../../../../core/model/lifecycle/lifecycle';
 import { listReplacementChain } from '../../../../../core/model/lifecycle/replacement-chain';
-import { buildVersionHistory } from '../../../../../core/model/lifecycle/version-history';
+import { buildVersionHistory, describeVersionChange } from '../../../../../core/model/lifecycle/version-history';
 
 const STATUSES: Record<string, string> = { ok: 'Accepted', proposed: 'Proposed', retired: 'Retired on 2026-01-02' };
 
@@ -147,6 +147,26 @@ describe('the lifecycle of entries', () => {
     const { versions } = buildVersionHistory(lifecycles, find('A'));
     assert.equal(versions.map(({ change }) => change).join(' '), 'shared accepted edited merged retired restored');
     assert.deepEqual([versions[2]?.removed, versions[2]?.added], [['text'], ['new']]);
+  });
+
+  it('says "replaced" for a retirement if the entry then has a successor, but keeps its `change`', () => {
+    const cases = {
+      'A ok, A retired': 'retired',
+      'A ok, B ok <A, A >B': 'replaced',
+      'A ok, B ok <A, A retired': 'replaced',
+      'A ok, B ok <A, A retired draft, A retired': 'replaced, as a draft on the branch idea',
+      'A ok, B ok <A draft, A >B draft': 'replaced, as a draft on the branch idea',
+      'A ok, A retired =old, A ok, B ok <A, A >B': 'retired; replaced',
+      'A ok, B ok <A, A >B, B retired, A ok =new, A retired =new': 'replaced; retired',
+    };
+    for (const [log, expected] of Object.entries(cases)) {
+      const { find, lifecycles } = replay(log);
+      const retirements = buildVersionHistory(lifecycles, find('A')).versions.filter(
+        ({ change }) => change === 'retired',
+      );
+      const actions = retirements.map((version) => describeVersionChange(version, 'decision').replace('ada ', ''));
+      assert.equal(actions.join('; '), expected, log);
+    }
   });
 });
 
