@@ -26,7 +26,7 @@ import { coalesce } from '../common/coalesce';
 import { toMessageText } from '../common/safe-text';
 import { throttle } from '../common/throttle';
 import { setContext, showError } from '../common/vscode-helpers';
-import { computeFeedState, getCachedNotice, getOfflineReason, isSending } from '../project/connection-status';
+import { computeFeedState, getCachedNotice, isSending } from '../project/connection-status';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import type { SourceId } from './entries/entry-actions';
@@ -419,23 +419,15 @@ export class FeedController {
     const projects = this.model.isEmpty ? this.projects.all : this.projects.readers;
     const statuses = projects.map(({ status }) => status);
     const state = computeFeedState(statuses, vscode.workspace.isTrusted);
-    const cachedNotice = getCachedNotice(state);
-    const offlineReason = statuses.map(getOfflineReason).find((text) => text !== undefined);
 
     const [loadError] = this.loadErrors.values();
     const previousNotice = this.notice;
-    this.notice = loadError === undefined ? cachedNotice : toMessageText(`Can't load the feed. ${loadError}`);
+    this.notice = loadError === undefined ? getCachedNotice(state) : toMessageText(`Can't load the feed. ${loadError}`);
     if (this.notice !== previousNotice) this.changeEmitter.fire();
 
     // The tree renders rows or a message slightly later than this change. Until then, `filling` shows "Loading…".
-    if (loadError !== undefined) {
-      this.view.setState('filling', this.notice, offlineReason);
-    } else if (this.model.isEmpty && !this.hasPending) {
-      this.view.setState(state, undefined, offlineReason);
-    } else {
-      const shownReason = cachedNotice === undefined ? undefined : offlineReason;
-      this.view.setState('filling', cachedNotice, shownReason);
-    }
+    if (loadError === undefined && this.model.isEmpty && !this.hasPending) this.view.setState(state);
+    else this.view.setState('filling', this.notice);
   }
 
   /** Leaves out a share that is on its way, because such a share needs nothing from the user. */

@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
 import { pluralize } from '../../core/base/units';
-import { escapeLine, toSingleLine } from '../../core/model/entry/untrusted-text';
+import { escapeLine } from '../../core/model/entry/untrusted-text';
 import { getImportKey } from '../../core/model/lifecycle/news';
 import { throttle } from '../common/throttle';
 import { getSetting, setContext } from '../common/vscode-helpers';
@@ -34,6 +34,8 @@ const REDRAW_THROTTLE_MS = 300;
 const DEFER_MS = 60_000;
 const AGE_REFRESH_MS = 60_000;
 const FOR_YOU = 'For you';
+/** More unread rows than this get a heading for each project, because a narrow side bar cuts its name off in a row. */
+const MAX_UNGROUPED_UNREAD = 5;
 
 export type ForYouRow = EntryRow | DocumentRow | UnsharedRow | SummaryRow;
 
@@ -45,6 +47,8 @@ interface TasksNode {
 
 interface GroupNode extends Group {
   readonly kind: 'group';
+  /** Set for one project's unread entries. What's New then opens with only those. */
+  readonly origin?: string;
   readonly nodes: readonly FeedNode[];
 }
 
@@ -121,7 +125,6 @@ export class FeedView implements vscode.Disposable {
   private unsharedRows: readonly UnsharedRow[] = [];
   private documentRows: readonly DocumentRow[] = [];
   private state: FeedState | undefined;
-  private offlineReason: string | undefined;
   private readonly groupStates = new GroupStates();
   private readonly subscriptions: vscode.Disposable;
 
@@ -182,16 +185,12 @@ export class FeedView implements vscode.Disposable {
     this.redrawThrottle.changed();
   }
 
-  /**
-   * @param reason why syncing has stopped. The reason appears next to the view's title, because showing it as a message
-   * would hide the welcome view.
-   */
-  setState(state: FeedState, message: string | undefined, reason: string | undefined): void {
+  /** @param message hides the welcome view */
+  setState(state: FeedState, message?: string): void {
     setContext('ctxHub.feedState', state);
     this.tree.message = message ?? '';
-    if (state === this.state && reason === this.offlineReason) return;
+    if (state === this.state) return;
     this.state = state;
-    this.offlineReason = reason;
     this.changed();
   }
 
@@ -277,7 +276,9 @@ export class FeedView implements vscode.Disposable {
     const { Expanded, Collapsed } = vscode.TreeItemCollapsibleState;
     const { name } = group;
     const { id, isOpen } = this.groupStates.update(group);
-    const item = Object.assign(new vscode.TreeItem(name, isOpen ? Expanded : Collapsed), { id });
+    const item = Object.assign(new vscode.TreeItem(escapeLine(group.origin ?? name), isOpen ? Expanded : Collapsed), {
+      id,
+    });
     if ('unread' in group) {
       const description = group.unread.length === 0 ? '' : formatCount(group.unread.length);
       return Object.assign(item, { description, contextValue: 'unreadGroup' });
@@ -310,10 +311,18 @@ export class FeedView implements vscode.Disposable {
     const { rows, restCount, unread } = this.model.unreadGroup;
     if (rows.length === 0) return [];
     const more = { kind: 'more', group: UNREAD_GROUP, description: `${formatCount(restCount)} left` } as const;
-    const nodes = restCount === 0 ? rows : [...rows, more];
-    const newestUnread = rows.find((row) => row.unread);
-    const unreadTime = newestUnread && this.model.getArrival(newestUnread).time;
-    return [{ kind: 'group', name: UNREAD_GROUP, nodes, unread, unreadTime }];
+    const toGroup = (name: string, ownRows: readonly EntryRow[], ownUnread = unread): UnreadGroupNode => {
+      const newestUnread = ownRows.find((row) => row.unread);
+      const unreadTime = newestUnread && this.model.getArrival(newestUnread).time;
+      return { kind: 'group', name, nodes: ownRows, unread: ownUnread, unreadTime };
+    };
+    const unreadByProject = Map.groupBy(unread, ({ origin }) => origin);
+    const projects = [...Map.groupBy(rows, ({ entry }) => entry.origin)].map(([origin, projectRows]) => {
+      const ownRows = projectRows.map((row) => ({ ...row, namesProject: false, namesAuthor: true }));
+      return { ...toGroup(`${UNREAD_GROUP} in ${origin}`, ownRows, unreadByProject.get(origin) ?? []), origin };
+    });
+    const nodes = rows.length > MAX_UNGROUPED_UNREAD ? projects : rows;
+    return [{ ...toGroup(UNREAD_GROUP, rows), nodes: restCount === 0 ? nodes : [...nodes, more] }];
   }
 
   private buildTasks(): TasksNode[] {
@@ -353,7 +362,7 @@ export class FeedView implements vscode.Disposable {
     const filterText = describeFilter(filter);
     const countText = formatFeedCounts({ unreadCount, forYouCount });
     this.tree.badge = countText === '' ? undefined : { value: forYouCount + unreadCount, tooltip: countText };
-    const details = [filterText, hasDeferred ? 'new entries' : '', countText, toSingleLine(this.offlineReason ?? '')];
+    const details = [filterText, hasDeferred ? 'new entries' : '', countText];
     this.tree.description = details.filter((detail) => detail !== '').join(' · ');
     this.showCounts({ unreadCount, forYouCount });
     setContext('ctxHub.hasUnread', unreadCount > 0 || this.model.forYouRows.some(({ unread }) => unread));

@@ -131,7 +131,8 @@ function getFeedState(status: ProjectStatus): FeedState {
   const { connection, sync } = status;
   const offlineState = connection.isLocal ? 'localUnreachable' : 'unreachable';
   if (sync.phase === 'live') return connection.types.length === 0 ? 'nothingSubscribed' : 'empty';
-  if (sync.phase === 'waiting') return offlineState;
+  const isRetrying = sync.phase === 'connecting' && sync.lastError?.codeInfo.retry === true;
+  if (sync.phase === 'waiting' || isRetrying) return offlineState;
   if (sync.phase !== 'stopped') return 'connecting';
   if (hasNotStarted(sync)) return 'notStarted';
   return sync.lastError === undefined ? offlineState : 'refused';
@@ -213,9 +214,6 @@ export function formatStatusText(
   return { text: parts.join(' · '), problem };
 }
 
-/** Returns the reason that syncing has stopped, or `undefined` if it hasn't stopped. */
-export function getOfflineReason(status: ProjectStatus): string | undefined {
-  if (status.kind === 'foreign') return status.reason;
-  const isDown = status.kind === 'connected' && ['waiting', 'stopped'].includes(status.sync.phase);
-  return isDown && !isLocalHubStopped(status) ? status.sync.lastError?.message : undefined;
-}
+/** Says why nothing reaches the hub. The technical cause is in the status bar's tooltip and the log. */
+export const getOfflineReason = (status: ProjectStatus): string | undefined =>
+  status.kind === 'connected' && status.sync.phase === 'live' ? undefined : OFFLINE_REASONS[getFeedState(status)];

@@ -14,7 +14,7 @@ import { getTypeInfo } from '../../../core/model/entry/entry-types';
 import { WEB_UI_HOST } from '../../../core/model/protocol/web-api';
 import { pickMany } from '../../common/pick-many';
 import { showConfirmation, showInfo, showSuccess, showWarning } from '../../common/vscode-helpers';
-import { isLocalHubStopped } from '../../project/connection-status';
+import { getOfflineReason } from '../../project/connection-status';
 import { openEditorCheckout } from '../../project/open-checkout';
 import type { Project } from '../../project/project';
 import { describeConnection } from '../../project/status-bar';
@@ -93,8 +93,7 @@ export async function publishPending({ log, sharing }: App, project: Project): P
   await project.refresh();
 
   const remainingCount = project.shares.pending;
-  const error = project.status.kind === 'connected' ? project.status.sync.lastError?.message : undefined;
-  const reason = isLocalHubStopped(project.status) ? 'The local hub is stopped.' : error;
+  const reason = getOfflineReason(project.status)?.concat('.');
   const sharedCount = pendingBefore - (result.totals?.rejections.length ?? 0);
   if (remainingCount === 0 && sharedCount > 0) showSuccess(`Shared ${pluralize(sharedCount, 'entry', 'entries')}`);
   if (remainingCount > 0)

@@ -30,8 +30,9 @@ export interface EntryRow extends RowIdentity {
   readonly replies?: readonly Note[];
   /** The mentions that wait for the user, oldest first. Like `replies`, these don't depend on the concern. */
   readonly mentions?: readonly Mention[];
-  /** Set if no heading above the row names its project. The row then names it, and the entry's author. */
+  /** Set if no heading above the row names its project. The row then names it, and by default the author. */
   readonly namesProject?: boolean;
+  readonly namesAuthor?: boolean;
   /** Whether this is a followed rule that an update would change. */
   readonly needsUpdate?: boolean;
   /** Whether the user has written a reply, a flag or an answer on the entry that they could erase. */

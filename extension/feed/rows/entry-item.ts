@@ -34,7 +34,6 @@ import { formatRelativeTime, formatShortAge } from '../entries/relative-time';
 import type { Concern, EntryRow } from '../model/feed-rows';
 
 const UNREAD_BADGE = '●';
-const UNREAD_COLOR = 'list.highlightForeground';
 export const OBSOLETE_COLOR = 'descriptionForeground';
 export const ATTENTION_COLOR = new vscode.ThemeColor('list.warningForeground');
 
@@ -179,7 +178,7 @@ function chooseIconName({ entry, needsUpdate = false, concern }: EntryRow, hasWa
  * @param isInFeed false if a heading says what stage the entry has
  */
 export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, isInFeed = false): vscode.TreeItem {
-  const { entry, unread, concern, namesProject = false } = row;
+  const { entry, unread, concern, namesProject = false, namesAuthor = namesProject } = row;
   const needsAnswer = concern?.kind === 'flag';
   const { kind, origin, stage, flag } = entry;
   const title = formatLabeledTitle(entry);
@@ -198,8 +197,8 @@ export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, isIn
     else if (entry.edited !== undefined) details.push('updated');
   }
 
-  const authors = namesProject ? listCredits({ ...entry, edited: undefined }) : [];
-  const source = namesProject ? [escapeLine(origin), ...authors] : [];
+  const authors = namesAuthor ? listCredits({ ...entry, edited: undefined }) : [];
+  const source = namesProject ? [escapeLine(origin), ...authors] : authors;
 
   // In the feed, a record's number, such as `ADR-007`, goes after the title instead of before it.
   const movesNumber = isInFeed && title !== entry.title;
@@ -209,10 +208,9 @@ export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, isIn
   const rowTitle = toRowLabel(isInFeed ? entry.title : title);
 
   // Choose the colors and the badge.
-  const stageColor = stage === 'obsolete' ? OBSOLETE_COLOR : undefined;
-  const color = unread ? UNREAD_COLOR : stageColor;
+  const color = stage === 'obsolete' && !unread ? OBSOLETE_COLOR : undefined;
   const iconColor = needsAnswer ? ATTENTION_COLOR : color && new vscode.ThemeColor(color);
-  const hasBadge = isInFeed && !needsAnswer && color !== undefined;
+  const hasBadge = isInFeed && !needsAnswer && (unread || color !== undefined);
   const badge = unread ? UNREAD_BADGE : '';
 
   // Put the same information into words for screen readers.

@@ -135,8 +135,6 @@ const SETTINGS = {
   'editor.glyphMargin': false,
   'breadcrumbs.enabled': false,
   'workbench.layoutControl.enabled': false,
-  // By default, VS Code capitalizes each word of a heading, which turns the product's name into "Ctx Hub".
-  'workbench.experimental.modernUIUppercaseViewHeaders': true,
 };
 
 /** The feed lists entries by the hub's time, so the hub's clock is set back while it receives the samples. */

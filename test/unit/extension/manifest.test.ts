@@ -26,7 +26,7 @@ const manifestSchema = z.looseObject({
     submenus: z.array(z.looseObject({ id: z.string() })),
     menus: z.record(z.string(), z.array(menuItem)),
     views: z.record(z.string(), z.array(z.looseObject({ id: z.string() }))),
-    viewsContainers: z.looseObject({ activitybar: z.array(z.looseObject({ id: z.string() })) }),
+    viewsContainers: z.looseObject({ activitybar: z.array(z.looseObject({ id: z.string(), title: z.string() })) }),
     viewsWelcome: z.array(z.looseObject({ view: z.string(), when: z.string(), contents: z.string() })),
     configuration: z.array(z.looseObject({ title: z.string(), properties: z.record(z.string(), setting) })),
   }),
@@ -161,6 +161,11 @@ describe('manifest and code', () => {
     // One mention is the command's handler. Another is a button, a row or a link.
     const unreachable = hidden.filter((name) => !offered.has(name) && code.split(`'${name}'`).length <= 2);
     assert.deepEqual(sorted(unreachable), sorted(merged));
+  });
+
+  it("keep VS Code from capitalizing the product's name", () => {
+    // Its style capitalizes each word. A narrow no-break space counts as the start of a word, and has no capital.
+    assert.equal(contributes.viewsContainers.activitybar[0]?.title, '\u202Fctx Hub');
   });
 
   it('contribute and implement the same views', () => {

@@ -295,7 +295,7 @@ export class Driver {
 
   async openFeed(): Promise<void> {
     if (await this.title(FEED_TITLE).isVisible()) return;
-    const icon = this.page.locator('a[aria-label^="ctx Hub"]');
+    const icon = this.page.locator('a[aria-label^="\u202Fctx Hub"]');
     // Click the icon's container, because the badge covers the icon.
     await this.page.locator('.activitybar .action-item', { has: icon }).click();
     await this.title(FEED_TITLE).waitFor();

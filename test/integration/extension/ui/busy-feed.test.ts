@@ -23,6 +23,7 @@ const ENTRIES_PER_BATCH = 12;
 const ENTRY_COUNT = DAYS_AGO.length * Object.keys(AUTHORS).length * ENTRIES_PER_BATCH;
 /** From all projects and days, newest first. */
 const UNREAD = [290, 277, 245, 230, 190, 150, 125, 85, 40, 3];
+const UNREAD_BY_PROJECT = 'Unread10 web2 290 230 search2 277 40 billing4 245 190 125 3 platform2 150 85';
 
 story('a feed of 300 entries from five projects', function () {
   this.timeout(300_000);
@@ -43,6 +44,14 @@ story('a feed of 300 entries from five projects', function () {
         .map((row) => row.innerText.replaceAll(/\\s+/g, ' ').trim());
     }`);
   const listNumbers = (rows: readonly string[]): number[] => rows.map((row) => Number(/Note (\d+)/.exec(row)?.[1]));
+  /** Lists the headings, and the entries' numbers, above "Today". */
+  async function listUnread(): Promise<string> {
+    const rows = await listFirstScreen();
+    return rows
+      .slice(0, rows.indexOf('Today'))
+      .map((row) => /Note (\d+)/.exec(row)?.[1] ?? row)
+      .join(' ');
+  }
 
   async function shareForTwoWeeks(clockFile: string): Promise<void> {
     const tokens: string[] = [];
@@ -122,32 +131,54 @@ story('a feed of 300 entries from five projects', function () {
     await window.unreadRow('Note 85').waitFor();
     await window.screenshot('98-busy-feed');
     const rows = await listFirstScreen();
-    assert.deepEqual([rows[0], listNumbers(rows.slice(1, 11))], ['Unread10', UNREAD]);
-    assert.match(rows[1] ?? '', /web · uma/);
+    assert.deepEqual(await listUnread(), UNREAD_BY_PROJECT);
+    assert.match(rows[2] ?? '', /^Note 290 ?uma/);
     assert.match(
-      rows.slice(11, 20).join('|'),
+      rows.slice(15, 24).join('|'),
       /^Today\|My own ?api · ada[^|]+(\|Note \d+ ?web · uma[^|]+){5}\|6 more from web\|Note \d+ ?search[^|]+$/,
     );
+  });
+
+  it("shows an unread row in the color of a read one, under the product's name as it is spelled", async () => {
+    const getColor = (title: string): Promise<string> =>
+      window.page.evaluate(`getComputedStyle([...document.querySelectorAll('.sidebar .label-name')]
+        .find((label) => label.innerText === '${title}')).color`);
+    assert.equal(await getColor('Note 290'), await getColor('My own'));
+    assert.equal((await window.page.locator('.sidebar .title-label h2').innerText()).trim(), 'ctx Hub');
+    await window.palette('Focus on Feed View');
   });
 
   it('unfolds a burst in its place', async () => {
     await window.clickRow('6 more from web');
     await window.row('6 more from web').waitFor({ state: 'detached' });
-    assert.deepEqual(listNumbers((await listFirstScreen()).slice(17, 20)), [296, 295, 294]);
+    assert.deepEqual(listNumbers((await listFirstScreen()).slice(21, 24)), [296, 295, 294]);
   });
 
   it('keeps a row in place while the user reads, and moves it once they open a file', async () => {
     await window.clickRow('Note 277');
     await window.viewHeader('Feed').getByText('9 unread').waitFor();
     await window.unreadRow('Note 277').waitFor({ state: 'detached' });
-    assert.deepEqual(listNumbers((await listFirstScreen()).slice(1, 11)), UNREAD);
+    assert.equal(await listUnread(), UNREAD_BY_PROJECT.replace('Unread10', 'Unread9').replace('search2', 'search1'));
     await window.openFile('TASKS.md');
-    await until('the row has left', async () => listNumbers(await listFirstScreen())[2] === UNREAD[2]);
+    await until('the row has left', async () => !(await listUnread()).includes('277'));
   });
 
   it('follows what the user reads in a terminal', async () => {
     await markReadUpTo(projectPaths(shop.dir), shop.env, 200);
     await window.page.locator('.activitybar .badge-content', { hasText: /^3$/ }).waitFor();
     await window.unreadRow('Note 190').waitFor({ state: 'detached' });
+  });
+
+  it("states an outage once, in the user's words", async () => {
+    await hub.kill9();
+    const sideBar = window.page.locator('.sidebar', { hasText: 'The hub is unreachable. Showing cached entries.' });
+    await sideBar.waitFor();
+    await window.newEntry('Convention');
+    await window.answer([['What is the convention?', 'Hubs can stop']]);
+    await window.toasts('queued until the hub is back').waitFor();
+    await window.status(/1 queued/);
+    await window.screenshot('98-outage');
+    assert.doesNotMatch(await window.viewHeader('Feed').innerText(), /127\.0\.0\.1|hub/i);
+    assert.doesNotMatch(await window.page.locator('.part.statusbar').innerText(), /Saved/);
   });
 });

@@ -26,7 +26,7 @@ story("a reader's window", function () {
   /** Waits until the badge, the view's title and the status bar all show the number. The badge adds "For you". */
   async function showsUnread(count: number, forYouCount = 0): Promise<void> {
     const places = [
-      bob.page.locator('.activitybar .action-item', { has: bob.page.locator('a[aria-label^="ctx Hub"]') }),
+      bob.page.locator('.activitybar .action-item', { has: bob.page.locator('a[aria-label^="\u202Fctx Hub"]') }),
       bob.viewHeader('Feed'),
       bob.page.locator('.statusbar-item[aria-label^="ctx Hub:"]'),
     ];

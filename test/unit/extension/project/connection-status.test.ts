@@ -60,6 +60,8 @@ describe('feed state', () => {
       [[connected('live')], 'empty'],
       [[connected('live', {}, { types: [] })], 'nothingSubscribed'],
       [[connected('waiting')], 'unreachable'],
+      // The notice must not vanish and return with each retry.
+      [[connected('connecting', { lastError: new HubError('unreachable', 'TCP failed') })], 'unreachable'],
       [[connected('waiting', {}, { types: [] })], 'unreachable'],
       [[connected('waiting', {}, { isLocal: true })], 'localUnreachable'],
       [[connected('stopped', { lastError: new HubError('unauthenticated', 'revoked') })], 'refused'],
@@ -86,6 +88,14 @@ describe('the note above cached entries', () => {
     assert.match(getCachedNotice('nothingSubscribed') ?? '', /No subscriptions/);
     assert.match(getCachedNotice('untrusted') ?? '', /Restricted Mode/);
     assert.match(getCachedNotice('localUnreachable') ?? '', /unreachable/);
+  });
+});
+
+describe('the reason why entries stay queued', () => {
+  it("is in the user's words, and absent while the hub answers", () => {
+    const lastError = new HubError('unreachable', 'TCP failed: connection refused');
+    assert.equal(getOfflineReason(connected('waiting', { lastError })), 'The hub is unreachable');
+    assert.equal(getOfflineReason(connected('live', {}, { types: [] })), undefined);
   });
 });
 
@@ -125,7 +135,7 @@ describe('a local hub that was stopped', () => {
   it('is reported as stopped rather than as a connection error, also during a retry', () => {
     for (const status of [shutDown('waiting'), shutDown('connecting')]) {
       assert.equal(describePhase(status), 'the local hub is stopped');
-      assert.equal(getOfflineReason(status), undefined);
+      assert.equal(getOfflineReason(status), 'The local hub is stopped');
       assert.match(getCachedNotice(computeFeedState([status], true)) ?? '', /^The local hub is stopped/);
       const expected = { text: '$(debug-pause) ctx Hub · stopped', problem: false };
       assert.deepEqual(formatStatusText(status, true, NOTHING), expected);
