@@ -5,7 +5,7 @@
 
 import type { ProgramIo } from '../../core/base/program-io';
 import { escapeLine, escapeInvisible } from '../../core/model/entry/untrusted-text';
-import { findSecret } from '../../core/model/protocol/secret-scanner';
+import { hideSecretTitle } from '../../core/model/protocol/secret-scanner';
 
 export {
   addCommand,
@@ -27,13 +27,8 @@ export const createNoticePrinter =
   (message: string): void =>
     stderr(`ctx: warning: ${sanitizeLine(message)}\n`);
 
-/**
- * Sanitizes the title of a new entry. A title that contains a secret is hidden, because terminals and CI servers store
- * command output.
- */
-export function sanitizeTitle(title: string): string {
-  return findSecret(title) === undefined ? sanitizeLine(title) : '(a title that contains a secret)';
-}
+/** Sanitizes a title for a message, and hides one that contains a secret. */
+export const sanitizeTitle = (title: string): string => sanitizeLine(hideSecretTitle(title));
 
 /** Formats one `name: value` line for each defined field. */
 export function formatFieldLines(fields: Readonly<Record<string, string | undefined>>): string {

@@ -1,5 +1,6 @@
 /** MCP tools for reviewing and updating local entries. */
 
+import path from 'node:path';
 import * as z from 'zod';
 import { COLOR_CODES_NOTICE, hasColorCodes } from '../../core/base/color-codes';
 import { HubError } from '../../core/base/errors';
@@ -17,7 +18,7 @@ import { escapeLine, wrapInFence, renderFencedEntry, toSingleLine } from '../../
 import { RELEASED_WORDING } from '../../core/model/entry/wording';
 import { removeQuestions } from '../../core/model/fields/edit';
 import { getField } from '../../core/model/fields/parse';
-import { findSecret } from '../../core/model/protocol/secret-scanner';
+import { describeSecrets, findSecret, locateSecrets } from '../../core/model/protocol/secret-scanner';
 import type { EntryView } from '../../core/reading/view/entry-view';
 import type { KnowledgeBase } from './knowledge-base';
 import { openAgentCheckout, requireMatch, type ToolArgs, requireEntry } from './register-tool';
@@ -217,10 +218,14 @@ export async function runUpdateTool(args: UpdateArgs, knowledgeBase: KnowledgeBa
  * Explains to an agent why an entry was rejected. Omits the `--allow-secret` hint, because an agent might use that
  * option without asking the user.
  */
-export function describeRejection({ code, message }: HubError, content = ''): string {
+export function describeRejection(
+  { code, message }: HubError,
+  { version, location }: Partial<StepResult> = {},
+): string {
   if (code !== 'secret_found')
     return message.includes('--replace') ? `${message} (use --replace only if the user asks for that)` : message;
-  const kind = findSecret(content)?.kind ?? 'an unknown kind';
+  const { secrets, source } = locateSecrets(version?.content ?? '', location);
+  const kind = secrets.length === 0 ? 'an unknown kind' : `${describeSecrets(secrets)} of ${path.basename(source)}`;
   return `it seems to contain a secret (${kind}). Tell the user and let them decide what to do.`;
 }
 
@@ -229,8 +234,9 @@ export function describeRejection({ code, message }: HubError, content = ''): st
  * back, may suggest a command that shares the user's private edit. So the agent is told not to run one unasked.
  * @returns a sentence that starts with a space, or '' if nothing kept the change back
  */
-export function describeUnsent({ outcome, held, version }: StepResult): string {
-  if (outcome?.kind === 'refused') return ` Not shared: ${describeRejection(outcome.error, version?.content)}`;
+export function describeUnsent(step: StepResult): string {
+  const { outcome, held } = step;
+  if (outcome?.kind === 'refused') return ` Not shared: ${describeRejection(outcome.error, step)}`;
   return held === undefined ? '' : ` ${held} (tell the user, and run no command unless they ask)`;
 }
 
@@ -278,5 +284,6 @@ export async function updateAndDescribe(checkout: Checkout, update: EntryUpdate)
       `\n\nIt replaced entry ${replaced.id}, which is still superseded. If that applies again, update it with holds = true.`,
   );
   const sourceText = sourceNotes.map((note) => ` ${note}`).join('');
-  return `Updated: ${place}, id ${id}.${sourceText}${sharingText}\n\n${wrapInFence(diff, 'diff')}${restoreHints.join('')}`;
+  const diffText = findSecret(diff) === undefined ? `\n\n${wrapInFence(diff, 'diff')}` : '';
+  return `Updated: ${place}, id ${id}.${sourceText}${sharingText}${diffText}${restoreHints.join('')}`;
 }

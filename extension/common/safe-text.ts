@@ -3,6 +3,7 @@
 import { toSingleLine, toPlainTitle } from '../../core/model/entry/untrusted-text';
 import { removeTitleCopy } from '../../core/model/fields/edit';
 import { MAX_CONVERTED_CHARS, toPlainLine, toPlainText } from '../../core/model/fields/plain';
+import { hideSecretTitle } from '../../core/model/protocol/secret-scanner';
 
 /**
  * Converts text to a single line and disables `[text](command:…)` links, which would otherwise be clickable in
@@ -11,6 +12,10 @@ import { MAX_CONVERTED_CHARS, toPlainLine, toPlainText } from '../../core/model/
 export function toMessageText(text: string, maxLength = 200): string {
   return toSingleLine(text.replaceAll('](', '] ('), maxLength);
 }
+
+/** Formats one of the project's own titles for a message. It may not have passed the scan for secrets. */
+export const toMessageTitle = (title: string, maxLength?: number): string =>
+  toPlainTitle(hideSecretTitle(title), maxLength);
 
 /** Escapes text like `$(zap)`, which VS Code would render as an icon. */
 export const withoutIcons = (text: string): string => text.replaceAll(/\$\([a-z\d~-]+\)/gi, String.raw`\$&`);

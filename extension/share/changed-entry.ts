@@ -1,8 +1,7 @@
 /** Asks what to do if an entry has changed in its file while the user was editing its document. */
 
 import * as vscode from 'vscode';
-import { toPlainTitle } from '../../core/model/entry/untrusted-text';
-import { toMessageText, toTabName } from '../common/safe-text';
+import { toMessageText, toTabName, toMessageTitle } from '../common/safe-text';
 
 const SCHEME = 'ctx-hub-in-file';
 
@@ -22,7 +21,7 @@ export const provideTextsInFile = (): vscode.Disposable =>
  */
 export async function confirmOverwritingFile(file: string, title: string, textInFile: string): Promise<boolean> {
   const choice = await vscode.window.showWarningMessage(
-    toMessageText(`"${toPlainTitle(title, 60)}" has changed in its file since you opened it.`),
+    toMessageText(`"${toMessageTitle(title, 60)}" has changed in its file since you opened it.`),
     { modal: true, detail: 'Both texts are kept until you overwrite the one in the file.' },
     'Compare',
     'Overwrite with My Version',

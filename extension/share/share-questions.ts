@@ -11,9 +11,9 @@ import type { Checkout } from '../../core/client/operations/checkout';
 import { describeLeftOutSections, type LeftOutSections } from '../../core/model/context-files/section-notes';
 import { getPersonName } from '../../core/model/entry/entry';
 import { isRuleEntryId } from '../../core/model/entry/rule-id';
-import { toPlainTitle, toSafeName } from '../../core/model/entry/untrusted-text';
-import { describeSecrets, findSecrets } from '../../core/model/protocol/secret-scanner';
-import { toMessageText } from '../common/safe-text';
+import { toSafeName } from '../../core/model/entry/untrusted-text';
+import { describeSecrets, locateSecrets } from '../../core/model/protocol/secret-scanner';
+import { toMessageText, toMessageTitle } from '../common/safe-text';
 import { confirmRisk, createDeclineAction, type MessageAction } from '../common/vscode-helpers';
 import type { Project } from '../project/project';
 import { saveEntryFiles } from './local-entry';
@@ -56,10 +56,10 @@ function createShowAction({ location }: Step): MessageAction {
 /** @param isOneOfMany whether the prompt has to name the entry */
 function confirmSecret(step: Step, isOneOfMany: boolean): Promise<boolean> {
   const { version, location } = step;
-  const secrets = findSecrets(version?.content ?? '');
-  const finding = secrets.length === 0 ? 'a secret' : describeSecrets(secrets);
+  const { secrets, source } = locateSecrets(version?.content ?? '', location);
+  const finding = secrets.length === 0 ? 'a secret' : `${describeSecrets(secrets)} of ${path.basename(source)}`;
   const editAction = location && { title: 'Edit', run: () => openAtSecret(location) };
-  const fileNote = location === undefined ? '' : ` The entry is saved in ${path.basename(location.file)}.`;
+  const fileNote = location === undefined ? '' : ' The entry is saved.';
   return confirmRisk(
     `${nameWithoutTitle(step, isOneOfMany)} appears to contain a secret.`,
     `It has what looks like ${finding}.${fileNote} If you share it, everyone on the hub can read it, and the hub will record that you allowed it.`,
@@ -78,7 +78,7 @@ async function confirmOverwrite(project: Project, { id, type, title, base }: Ste
 
   const isRule = isRuleEntryId(id);
   const audience = isRule ? 'followers' : 'readers';
-  const message = toMessageText(`${author} has shared another version of "${toPlainTitle(title)}".`);
+  const message = toMessageText(`${author} has shared another version of "${toMessageTitle(title)}".`);
   const detail = `Your text is saved locally, but it isn't based on that version. Overwriting replaces it for all ${audience}.`;
 
   const compare = 'Compare';

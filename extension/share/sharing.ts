@@ -20,10 +20,9 @@ import {
 import type { Checkout } from '../../core/client/operations/checkout';
 import { mustOmitTitle } from '../../core/model/entry/entry-name';
 import { formatDraftNote } from '../../core/model/entry/stage-notes';
-import { toPlainTitle } from '../../core/model/entry/untrusted-text';
 import { identifyHub } from '../../core/model/protocol/token';
 import { type NoticeCause, showPassingNotice } from '../common/passing-notice';
-import { toMessageText } from '../common/safe-text';
+import { toMessageText, toMessageTitle } from '../common/safe-text';
 import { toStableCommand } from '../common/stable-command';
 import {
   showError,
@@ -47,6 +46,7 @@ import { confirmStep, offerToJoin } from './share-questions';
 
 const TRUSTED_HUBS_KEY = 'namedHubs';
 const WARN_SETTING = 'ctxHub.connection.warnWhenUnreachable';
+const QUEUED_MESSAGE = 'Saved in .context, and queued';
 
 /** A longer timeout than usual, because a checklist can send hundreds of entries. */
 const BULK_TIMEOUT_MS = 60_000;
@@ -124,7 +124,8 @@ export class Sharing {
     this.reportProblems(result);
     this.reportEarlierRejections(result);
     if (result.outcomes.some(({ kind }) => kind === 'shared')) this.shareEmitter.fire(project);
-    if (pendingOutcome !== undefined && !wasRestarted) this.reportPending(project, connection, pendingOutcome.reason);
+    if (wasRestarted) showSuccess(QUEUED_MESSAGE);
+    else if (pendingOutcome !== undefined) this.reportPending(project, connection, pendingOutcome.reason);
     const logError = (error: unknown): void => this.log.warn(`${project.name}: ${getErrorMessage(error)}`);
     void showFollowUpOffers(project, result).catch(logError);
     const outcome = result.steps[0]?.outcome;
@@ -210,7 +211,7 @@ export class Sharing {
   }
 
   private warnAboutOutage(project: Project, { hubId, isLocal }: ConnectionInfo, reason: HubError): void {
-    if (this.warnedHubs.has(hubId) || !getSetting(WARN_SETTING)) return;
+    if (this.warnedHubs.has(hubId) || !getSetting(WARN_SETTING)) return showSuccess(QUEUED_MESSAGE);
     this.warnedHubs.add(hubId);
 
     const title = isLocal ? 'Start Hub' : 'Retry';
@@ -280,7 +281,7 @@ function mapTitles({ steps }: ChangeResult): ReadonlyMap<string, string> {
   const titles = new Map<string, string>();
   for (const step of steps) {
     const id = step.outcome?.id ?? step.id;
-    titles.set(id, toPlainTitle(step.title));
+    titles.set(id, toMessageTitle(step.title));
   }
   return titles;
 }

@@ -25,6 +25,12 @@ interface Result {
   readonly error?: { readonly code: string; readonly message: string };
 }
 
+const findLine = (project: CliProject, file: string, text: string): number =>
+  project
+    .read(file)
+    .split('\n')
+    .findIndex((line) => line.includes(text)) + 1;
+
 describe('T15: secret scanning', () => {
   let hub: HubProcess;
   let project: CliProject;
@@ -87,13 +93,51 @@ describe('T15: secret scanning', () => {
     assert.equal(finished.code, SECRET_FOUND);
     const { share } = JSON.parse(finished.stdout) as { share: { state: string; code: string; reason: string } };
     assert.deepEqual([share.state, share.code], ['refused', 'secret_found']);
-    assert.match(share.reason, /^Line 1 of the entry contains what looks like an AWS access key/);
+    const line = findLine(project, 'TASKS.md', text);
+    assert.ok(share.reason.startsWith(`Line ${line} of .context/TASKS.md contains what looks like an AWS access key`));
     assert.ok(project.read('TASKS.md').includes(text), 'the local file is the truth');
     for (const file of ['hub/outbox.jsonl', 'hub/rejected.jsonl']) {
       assert.ok(!fs.existsSync(project.file(file)) || !project.read(file).includes(values[0] ?? ''), file);
     }
     assert.ok(!published().includes(text));
     assert.match(succeeded(await run(['connection', 'publish'])).stdout, /The outbox is empty/);
+  });
+
+  it("a message about a secret has the file's line, and no command repeats a title that has it", async () => {
+    const shop = await newProject('titles');
+    await connect(shop, hub);
+    const value = /AKIA\w+/.exec(secretSamples(5)[0]?.text ?? '')?.[0] ?? assert.fail();
+    succeeded(await shop.ctx(['add', 'learning', 'Keys expire', '-m', 'Rotate them.', '--id', 'keys', '--share']));
+    fs.writeFileSync(shop.file('LEARNINGS.md'), shop.read('LEARNINGS.md').replace('Keys expire', `Use ${value}`));
+    const place = `Line ${findLine(shop, 'LEARNINGS.md', value)} of .context/LEARNINGS.md`;
+    const commands = [
+      ['share --changed', place],
+      ['share --changed --json', place],
+      ['share --merged', place],
+      ['share --changed --dry-run', 'a title that contains a secret'],
+      ['share --merged --dry-run', 'a title that contains a secret'],
+      ['status', 'a title that contains a secret'],
+    ] as const;
+    for (const [command, expected] of commands) {
+      const { stdout, stderr } = await shop.ctx(command.split(' '));
+      assert.ok(
+        (stdout + stderr).includes(expected) && !(stdout + stderr).includes(value),
+        `${command}: ${stdout}${stderr}`,
+      );
+    }
+
+    // An ADR's file is named after its title, and that name would be in each message.
+    const { stdout, stderr } = await shop.ctx([
+      'add',
+      'decision',
+      `Use ${value}`,
+      '-m',
+      'It works.',
+      '--adr',
+      '--share',
+    ]);
+    assert.match(stderr, /on lines 1 and \d+ of docs\/adr\/0001-untitled\.md/);
+    assert.ok(!(stdout + stderr).toLowerCase().includes(value.toLowerCase()), stdout + stderr);
   });
 
   it('an entry with a secret is rejected immediately even if the hub is offline', async () => {

@@ -27,8 +27,9 @@ import { findFinishedState, getDeclaredStage, isSuperseded } from '../../../core
 import type { Wording } from '../../../core/model/entry/wording';
 import { getStaleNote } from '../../../core/model/fields/parse';
 import { parseRecordContent } from '../../../core/model/fields/record-content';
+import { hideSecretTitle } from '../../../core/model/protocol/secret-scanner';
 import { toNewerVersionJson } from '../../../core/reading/view/entry-json';
-import { pluralize, sanitizeLine } from '../../common/output';
+import { pluralize, sanitizeLine, sanitizeTitle } from '../../common/output';
 import { formatUnmergedAnswers, formatWithdrawAnswer, looksAbandoned } from '../../common/unmerged-answers';
 
 /** The length of a generated ID's prefix, which every command accepts. IDs that people choose often start alike. */
@@ -100,7 +101,7 @@ function formatEntryRow(entry: ListedEntry): string[] {
   const name = kind === 'rule' ? id : formatRowName(entry);
   const row = `  ${kind.padEnd(10)}  ${sanitizeLine(name)}`;
   return [
-    title === undefined ? row.trimEnd() : `${row}  ${sanitizeLine(title)}${suffix}`,
+    title === undefined ? row.trimEnd() : `${row}  ${sanitizeTitle(title)}${suffix}`,
     ...details.map((detail) => `    ${detail}`),
   ];
 }
@@ -340,7 +341,8 @@ export function formatStaleImports(staleSources: readonly StaleSource[]): string
   return ['', formatHeading('Changed since they were imported:', 'ctx import --changed'), ...lines, ...overflowLines];
 }
 
-const toNames = (items: readonly ProjectItem[]): object[] => items.map(({ id, type, title }) => ({ id, type, title }));
+const toNames = (items: readonly ProjectItem[]): object[] =>
+  items.map(({ id, type, title }) => ({ id, type, title: hideSecretTitle(title) }));
 
 /**
  * Builds the released `changes` field, which groups entries by what `ctx share --changed` does with them.

@@ -56,6 +56,7 @@ import {
   createNoticePrinter,
   pluralize,
   sanitizeLine,
+  sanitizeTitle,
 } from '../../common/output';
 import { readImportEvidence, refreshImports } from '../../import/merged-imports';
 import { findStaleSources, listStaleSources } from '../../import/stale-imports';
@@ -201,7 +202,7 @@ async function addWarnings({ checkout, flags, io }: ShareContext): Promise<void>
   }
   for (const { title, edit } of plan.steps) {
     const warning = edit?.kind === 'update' ? edit.fields['not confirmed'] : undefined;
-    io.stderr(`Would add a warning to "${sanitizeLine(title)}": ${sanitizeLine(warning ?? '')}\n`);
+    io.stderr(`Would add a warning to "${sanitizeTitle(title)}": ${sanitizeLine(warning ?? '')}\n`);
   }
 }
 
@@ -559,7 +560,7 @@ function printSkipped(skipped: Pick<ProjectStates, 'items' | 'conflicts'>, io: P
 }
 
 const formatPreviewLine = ({ id, type, content }: PublishedEntry): string =>
-  `${sanitizeLine(id)}  ${type.padEnd(10)}  ${sanitizeLine(getTitle(content))}`;
+  `${sanitizeLine(id)}  ${type.padEnd(10)}  ${sanitizeTitle(getTitle(content))}`;
 
 const HELP = `
 Without arguments, sends the queued entries in the outbox, and says what else

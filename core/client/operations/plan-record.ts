@@ -19,6 +19,7 @@ import { formatLocalDate, formatLocalDay } from '../../model/context-files/entry
 import { isRuleEntryId } from '../../model/entry/rule-id';
 import type { HeaderFieldName } from '../../model/fields/field-table';
 import { classifyStatusText } from '../../model/fields/status';
+import { findSecret } from '../../model/protocol/secret-scanner';
 import { getRecordName, listNeighbors, listTakenNames, listTitleNumbers } from '../records/numbering';
 import type { Change, EntryUpdate, Plan, Policy, RecordEdit, Step } from './change';
 import { fitFields } from './fit-fields';
@@ -70,7 +71,8 @@ async function buildFile(
   const templateZero = neighbors.length > 0 ? undefined : findTemplateZero(collection, folder);
   const sharedPaths = await loaded.getCatalog().listSharedRecordPaths();
   const { name, digits, numbered } = nameRecord(
-    title,
+    // A file's name outlasts a corrected title, and is in every message about the file.
+    findSecret(title) === undefined ? title : 'untitled',
     formatLocalDate(now),
     (templateZero ? [templateZero] : neighbors).map(getRecordName),
     await listTakenNames({ root, folder, series, sharedPaths, onNotice: loaded.options.onNotice }),

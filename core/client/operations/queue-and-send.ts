@@ -12,6 +12,7 @@ import { formatSeconds } from '../../base/program-io';
 import { raceAbort, withTimeout } from '../../machine/deadline';
 import { asHubError } from '../../machine/files/file-errors';
 import type { Env } from '../../machine/files/platform';
+import { toRelativePath } from '../../machine/files/relative-path';
 import { askAfresh } from '../../machine/git/answers';
 import { localAddress } from '../../machine/local-hub/control-client';
 import { defaultDataDir } from '../../machine/local-hub/default-data-dir';
@@ -24,7 +25,7 @@ import type { PublishedEntry } from '../../model/entry/entry';
 import { addLinkFolder } from '../../model/entry/file-via';
 import type { Wording } from '../../model/entry/wording';
 import { markImport, markLateArrivals } from '../../model/lifecycle/imports';
-import { checkForSecrets } from '../../model/protocol/secret-scanner';
+import { checkForSecrets, type TextPlace } from '../../model/protocol/secret-scanner';
 import type { BatchOutcome, RejectedResult, SharedResult } from '../../model/sync/outbox-batches';
 import { describeFileProvenance } from '../history/provenance';
 import { Outbox, toStoredCopy } from '../outbox/outbox';
@@ -77,6 +78,8 @@ interface ShareOptions {
   readonly bulk?: BulkOptions | undefined;
   /** The folder that each entry's relative links start from, by entry ID. See `findLinkFolder`. */
   readonly linkFolders?: ReadonlyMap<string, string>;
+  /** Where each entry is in the files, by entry ID, for a message about a secret. */
+  readonly places?: ReadonlyMap<string | undefined, TextPlace | undefined>;
   /** Whether a version brings its entry to readers, instead of editing it. See `markImport`. */
   readonly isArrival?: (version: PublishedEntry) => boolean;
   /** Whether the project has shared nothing yet. */
@@ -130,7 +133,7 @@ export async function queueAndSend(
 
   let versions = await addProvenance(folder, entries, options);
   if (options.isAfterFirstImport === true) versions = markLateArrivals(versions, new Date());
-  const { queuedEntries, rejections } = await queueEntries(outbox, versions, options.assertCurrent);
+  const { queuedEntries, rejections } = await queueEntries(outbox, versions, options);
   if (onNotice !== undefined) {
     const notices = await describeOmittedFooters(folder.project, entries);
     for (const notice of notices) onNotice(notice);
@@ -177,13 +180,14 @@ async function addProvenance(
 async function queueEntries(
   outbox: Outbox,
   entries: readonly PublishedEntry[],
-  assertCurrent: ShareOptions['assertCurrent'],
+  { assertCurrent, places }: ShareOptions,
 ): Promise<QueueResult> {
   const safeEntries: PublishedEntry[] = [];
   const rejections: RejectedResult[] = [];
   for (const entry of entries) {
     try {
-      checkForSecrets(entry);
+      const place = places?.get(entry.id);
+      checkForSecrets(entry, place && { ...place, file: toRelativePath(outbox.folder.project.root, place.file) });
       safeEntries.push(entry);
     } catch (error) {
       rejections.push({ entry, error: asHubError(error) });

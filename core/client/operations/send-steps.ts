@@ -182,6 +182,7 @@ async function shareVersions(
     timeoutMs: options.timeoutMs,
     bulk: options.bulk,
     linkFolders,
+    places: new Map(hashedSteps.map(({ version, location }) => [version?.id, location])),
     isArrival,
     isFirstShare: earlierVersions.size === 0,
     isAfterFirstImport: !isResend && isAfterFirstImport([...earlierVersions.keys()], versions),

@@ -401,29 +401,54 @@ export const describeSecrets = (secrets: readonly FoundSecret[]): string =>
     .map(([kind, group]) => `${kind} on ${formatLineNumbers(group.map(({ line }) => line))}`)
     .join(', and ');
 
+/** Stands in for a title in a message, because screens, terminals and CI servers keep what they are given. */
+export const hideSecretTitle = (title: string): string =>
+  findSecret(title) === undefined ? title : '(a title that contains a secret)';
+
+/** An entry's text in its file, and the line where that starts. */
+export interface TextPlace {
+  readonly file: string;
+  readonly line: number;
+  readonly text: string;
+}
+
+/**
+ * Lists an entry's secrets with the line numbers of its file, unless the file lacks one of them.
+ * @returns as `source` what the lines belong to
+ */
+export function locateSecrets(content: string, place?: TextPlace): { secrets: FoundSecret[]; source: string } {
+  const secrets = findSecrets(content);
+  const inFile = findSecrets(place?.text ?? '');
+  const isInFile = secrets.every(({ kind }) => inFile.some((secret) => secret.kind === kind));
+  if (place === undefined || !isInFile) return { secrets, source: 'the entry' };
+  return { secrets: inFile.map((secret) => ({ ...secret, line: place.line + secret.line - 1 })), source: place.file };
+}
+
 /**
  * Checks an entry before it is sent, and before a hub stores it.
  * @returns the secret, if one was found and the user allowed it
  * @throws HubError `secret_found`
  */
-export function checkForSecrets(entry: Pick<PublishedEntry, 'content' | 'allow_secret'>): FoundSecret | undefined {
+export function checkForSecrets(
+  entry: Pick<PublishedEntry, 'content' | 'allow_secret'>,
+  place?: TextPlace,
+): FoundSecret | undefined {
   const secret = findSecret(entry.content);
-  if (secret === undefined) return undefined;
+  if (secret === undefined || (entry.allow_secret === true && !secret.isCtxToken)) return secret;
 
-  const messagePrefix = `Line ${secret.line} of the entry contains`;
+  const { secrets, source } = locateSecrets(entry.content, place);
+  const { line } = secrets.find(({ kind }) => kind === secret.kind) ?? secrets[0] ?? secret;
+  const messagePrefix = `Line ${line} of ${source} contains`;
   if (secret.isCtxToken) {
     throw new HubError(
       'secret_found',
       `${messagePrefix} ${secret.kind}, which grants access to a hub and can never be shared. Remove it.`,
     );
   }
-  if (entry.allow_secret === true) return secret;
-
-  const secrets = findSecrets(entry.content);
   if (secrets.length > 1) {
     throw new HubError(
       'secret_found',
-      `The entry contains what looks like ${describeSecrets(secrets)}, so it was not shared. Remove them. If none is a secret, share the entry with --allow-secret.`,
+      `The entry contains what looks like ${describeSecrets(secrets)} of ${source}, so it was not shared. Remove them. If none is a secret, share the entry with --allow-secret.`,
     );
   }
   const advice = 'Remove it. If it is not a secret, share the entry with --allow-secret.';

@@ -10,10 +10,9 @@ import { toEntryDocument } from '../../../core/documents/authoring/entry-documen
 import { hasHeadingEntries } from '../../../core/model/context-files/parse';
 import { describeNote, keepNewestNotes, type Note } from '../../../core/model/entry/notes';
 import { formatDraftName, getAcceptanceLabel } from '../../../core/model/entry/stage-notes';
-import { toPlainTitle } from '../../../core/model/entry/untrusted-text';
 import { WORDING } from '../../../core/model/entry/wording';
 import { previewNote } from '../../../core/reading/view/previews';
-import { toMessageText } from '../../common/safe-text';
+import { toMessageText, toMessageTitle } from '../../common/safe-text';
 import { askText, SavedText } from '../../common/text-prompt';
 import {
   confirmRisk,
@@ -92,14 +91,14 @@ export async function acceptEntry({ projects, hub, sharing }: App, { source, ent
   await saveEntryFiles(project);
   const checkout = await openEditorCheckout(project.paths);
   const plan = await checkout.plan({ kind: 'accept', id: entry.id });
-  const name = `"${toPlainTitle(plan.title)}"`;
+  const name = `"${toMessageTitle(plan.title)}"`;
   const { id, was, note, steps } = plan;
   if (steps.length === 0) {
     showSuccess(`${name} is already current`);
     return;
   }
 
-  const retiredTitles = steps.filter((step) => step.id !== id).map((step) => `"${toPlainTitle(step.title)}"`);
+  const retiredTitles = steps.filter((step) => step.id !== id).map((step) => `"${toMessageTitle(step.title)}"`);
   const detail = [
     was === 'draft' ? 'It will be current for all readers, although it was not merged.' : 'It becomes current.',
   ];
@@ -127,7 +126,7 @@ export async function withdrawDraft({ projects }: App, { source, entry }: Select
   const checkout = await openEditorCheckout(project.paths);
   const plan = await checkout.plan({ kind: 'withdraw draft', id: entry.id, branch: entry.draft?.branch });
   const detail = `This is ${formatDraftName(plan.draft)}. ${WORDING.withdrawal}`;
-  if (!(await showConfirmation(`Withdraw "${toPlainTitle(plan.draft.title)}"?`, detail, 'Withdraw'))) return;
+  if (!(await showConfirmation(`Withdraw "${toMessageTitle(plan.draft.title)}"?`, detail, 'Withdraw'))) return;
   await checkout.withdrawDraft(plan);
   await project.refreshShares();
   showSuccess('Draft withdrawn');
@@ -158,7 +157,7 @@ export async function finishTask({ projects, sharing }: App, { source, entry }: 
     { kind: 'update', updates: [{ id, state: 'done' }] },
     { ask: (question, step) => confirmStep(project, question, step) },
   );
-  await reportChange(sharing, project, result, `Done: "${toPlainTitle(entry.title, 60)}"`);
+  await reportChange(sharing, project, result, `Done: "${toMessageTitle(entry.title, 60)}"`);
 }
 
 /** Marks an entry or an ADR as obsolete. Its readers get the new status, and any unshared edit if the user agrees. */
@@ -168,7 +167,7 @@ export async function retireEntry(
 ): Promise<void> {
   const project = projects.findOwner(source, entry.origin);
   if (project === undefined || !(await requireTrust())) return;
-  const name = `"${toPlainTitle(entry.title, 60)}"`;
+  const name = `"${toMessageTitle(entry.title, 60)}"`;
   const checkout = await openEditorCheckout(project.paths);
   const { id } = (await checkout.findItem(entry.id)) ?? entry;
   const toChange = (reason?: string): Change<'update'> => ({
@@ -237,7 +236,7 @@ export async function deleteEntry({ projects, sharing }: App, { source, entry }:
     detail.push(`Readers will see it as retired${waitsForMerge ? ' once this is merged' : ''}.`);
   }
   if (isShared) detail.push('To erase it from the hub, for example because of a secret, use Retract instead.');
-  if (!(await showConfirmation(`Delete "${toPlainTitle(item.title)}"?`, detail.join(' '), 'Delete'))) return;
+  if (!(await showConfirmation(`Delete "${toMessageTitle(item.title)}"?`, detail.join(' '), 'Delete'))) return;
 
   // If the entry can't be retired, it has to keep its row, so that the user can try again.
   const { retirement } = await checkout.delete(plan, { mustRetire: true });

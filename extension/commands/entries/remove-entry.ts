@@ -3,8 +3,8 @@
 import * as vscode from 'vscode';
 import { getEntryKind } from '../../../core/model/entry/entry-kind';
 import { getStage } from '../../../core/model/entry/stage';
-import { toPlainTitle } from '../../../core/model/entry/untrusted-text';
 import { pickStep, type StepItem } from '../../common/pick-step';
+import { toMessageTitle } from '../../common/safe-text';
 import { showInfo } from '../../common/vscode-helpers';
 import {
   canWithdraw,
@@ -60,7 +60,7 @@ export async function removeEntry({ projects }: App, selected: SelectedEntry): P
   if (removals.length === 0)
     return void showInfo("This entry can't be removed from here. Pull its newest version, or change its file.");
 
-  const title = `Remove "${toPlainTitle(entry.title, 60)}"`;
+  const title = `Remove "${toMessageTitle(entry.title, 60)}"`;
   const options = { title, placeholder: 'Select how to remove it' };
   await pickStep(removals, options, ({ command }) => vscode.commands.executeCommand(command, selected));
 }

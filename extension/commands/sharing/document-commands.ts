@@ -7,9 +7,8 @@ import type { ShareOutcome } from '../../../core/client/operations/change';
 import { fromEntryDocument, parseNewDocument, toEntryDocument } from '../../../core/documents/authoring/entry-document';
 import { readInputParts } from '../../../core/model/context-files/entry-input';
 import { toLf } from '../../../core/model/context-files/fields';
-import { toPlainTitle } from '../../../core/model/entry/untrusted-text';
 import { showUntilEdited } from '../../common/passing-notice';
-import { toMessageText } from '../../common/safe-text';
+import { toMessageText, toMessageTitle } from '../../common/safe-text';
 import { saveDocument } from '../../common/save-document';
 import {
   confirmRisk,
@@ -209,7 +208,7 @@ export async function keepDocument(app: App, args: readonly unknown[]): Promise<
   const { project, entry } = written;
   // Only a new entry leaves "For you". An unshared edit stays there, because its readers still have the old text.
   if (entry.isAddition === true) await app.feed.keepUnshared(project, entry.id);
-  showSuccess(`Saved in .context, not shared: ${toPlainTitle(entry.title, 60)}`);
+  showSuccess(`Saved in .context, not shared: ${toMessageTitle(entry.title, 60)}`);
 }
 
 export async function discardDocument(app: App, args: readonly unknown[]): Promise<void> {
@@ -218,7 +217,7 @@ export async function discardDocument(app: App, args: readonly unknown[]): Promi
   const { file, type, original } = document;
   const text = (await vscode.workspace.openTextDocument(file)).getText();
   const { title } = parseNewDocument(type, text);
-  const name = title === '' ? `this ${type}` : `"${toPlainTitle(title, 60)}"`;
+  const name = title === '' ? `this ${type}` : `"${toMessageTitle(title, 60)}"`;
   const question = original === undefined ? `Discard ${name}?` : `Discard your changes to ${name}?`;
   if (hasUserText(document, text) && !(await showConfirmation(question, "This can't be undone.", 'Discard'))) return;
   await app.documents.remove(document);

@@ -4,11 +4,10 @@ import * as vscode from 'vscode';
 import { describeUnreadEntryFiles } from '../../../core/client/project/entry-files';
 import { getTitle } from '../../../core/model/entry/entry';
 import { getKindInfo, getPreviewText } from '../../../core/model/entry/entry-kind';
-import { toPlainTitle } from '../../../core/model/entry/untrusted-text';
 import { removeField } from '../../../core/model/fields/edit';
 import { getField } from '../../../core/model/fields/parse';
 import { pickMany } from '../../common/pick-many';
-import { toExcerpt, toQuickPickText, withoutIcons } from '../../common/safe-text';
+import { toExcerpt, toQuickPickText, withoutIcons, toMessageTitle } from '../../common/safe-text';
 import { showSuccess, showWarning } from '../../common/vscode-helpers';
 import type { SelectedEntry } from '../../feed/entries/entry-actions';
 import { entryUri, showEntry, showLocalEntry } from '../../feed/entries/entry-uri';
@@ -56,7 +55,7 @@ async function loadUnshared({ rules }: App, project: Project): ReturnType<typeof
 }
 
 const listTitles = (entries: readonly UnsharedEntry[]): string =>
-  entries.map(({ title }) => `"${toPlainTitle(title)}"`).join(', ');
+  entries.map(({ title }) => `"${toMessageTitle(title)}"`).join(', ');
 
 function toHeading({ kind, state }: UnsharedEntry): string {
   if (state === 'edited') return 'Edited since shared';

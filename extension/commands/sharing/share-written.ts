@@ -2,8 +2,8 @@
 
 import type { ShareOutcome } from '../../../core/client/operations/change';
 import type { EntryType } from '../../../core/model/entry/entry';
-import { toPlainTitle } from '../../../core/model/entry/untrusted-text';
-import { createAction, showInfo, showSuccess } from '../../common/vscode-helpers';
+import { toMessageTitle } from '../../common/safe-text';
+import { createAction, showInfo } from '../../common/vscode-helpers';
 import type { SelectedEntry } from '../../feed/entries/entry-actions';
 import type { Project } from '../../project/project';
 import { addMentionSummary } from '../../share/mentions';
@@ -29,11 +29,9 @@ export interface WrittenEntry {
  */
 function reportOutcome(selected: SelectedEntry, outcome: ReportedOutcome | undefined): void {
   const open = createAction('Open', 'ctxHub.feed.openEntry', selected);
-  const title = toPlainTitle(selected.entry.title, 60);
+  const title = toMessageTitle(selected.entry.title, 60);
   if (outcome === undefined) {
     void showInfo(`Saved in .context, not shared: ${title}`, open);
-  } else if (outcome.kind === 'pending') {
-    showSuccess(`Saved in .context, and queued: ${title}`);
   } else if (outcome.kind === 'shared') {
     const copyLink = createAction('Copy Link', 'ctxHub.feed.copyLink', selected);
     void showInfo(addMentionSummary(describeShared(outcome, title), outcome.mentionSummary), open, copyLink);

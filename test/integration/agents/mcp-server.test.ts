@@ -179,6 +179,11 @@ describe('ctx mcp', () => {
     assert.match(answer, /let them decide/i);
     assert.doesNotMatch(answer, /--|allow/);
     assert.doesNotMatch(answer, /4eC39H/);
+    const [, line, id = ''] = /CONVENTIONS\.md:(\d+) as (\S+)\./.exec(answer) ?? [];
+    assert.match(answer, new RegExp(`a Stripe key on line ${line} of CONVENTIONS\\.md`));
+    const update = await agent.call('update_team_entry', { id, old_text: 'payment', new_text: 'checkout' });
+    assert.match(update, /^Updated: /);
+    assert.doesNotMatch(update, /4eC39H/);
   });
 
   it('requires a project folder only if it was started outside a project, as plugins do', async () => {

@@ -78,7 +78,7 @@ story('the first share', function () {
   after(() => bench.close());
 
   it('asks before it sets anything up from a keybinding, which explains nothing', async () => {
-    await billing.page.locator('a[aria-label^="ctx Hub"]').first().waitFor();
+    await billing.page.locator('a[aria-label^="\u202Fctx Hub"]').first().waitFor();
     await billing.page.keyboard.press('F7');
     await billing.dialog('Nothing leaves your machine').waitFor();
     await billing.screenshotThemes('first-share-confirm');
@@ -288,13 +288,18 @@ story('the first share', function () {
     await shop.palette('Close All Editors', 'View');
     await shop.newEntry('Learning');
     await shop.answer([
-      ['Enter a title', 'Keys leak through logs'],
+      ['Enter a title', `Keys leak, such as ${secret}`],
       ['It will be shared with', ''],
-      ['Add one sentence', `We found ${secret}`],
+      ['Add one sentence', 'We found it in a log.'],
     ]);
     await shop.dialog('appears to contain a secret').waitFor();
+    const line =
+      readFile('.context/LEARNINGS.md')
+        .split('\n')
+        .findIndex((text) => text.includes(secret)) + 1;
+    await shop.dialog(`on line ${line} of LEARNINGS.md`).waitFor();
     await shop.clickDialog('Cancel');
-    await shop.toasts('Saved in .context, not shared: Keys leak').waitFor();
+    await shop.toasts('Saved in .context, not shared: (a title that contains a secret)').waitFor();
     await shop.palette('Stop Local Hub');
     await shop.clickDialog('Stop');
     await shop.status(/stopped/);
