@@ -58,7 +58,7 @@ const isUnrecorded = ({ state, note }: CheckedNote): boolean => state === 'unkno
 /** Use an instance for one session. */
 export class NoteHandBack {
   /** The notes that the hub will take once their entries are back. */
-  private waitingIds = new Set<string>();
+  private waiting = new Map<string, CheckedNote>();
 
   constructor(
     private readonly session: Pick<HubSession, 'request'>,
@@ -66,7 +66,7 @@ export class NoteHandBack {
   ) {}
 
   get isWaiting(): boolean {
-    return this.waitingIds.size > 0;
+    return this.waiting.size > 0;
   }
 
   /**
@@ -81,8 +81,7 @@ export class NoteHandBack {
     );
     if (canSend) await this.handBack(({ checkedAt }) => checkedAt === undefined);
     const oldestTime = getOldestMentionTime(Date.now());
-    const waiting = this.isWaiting ? await KEPT_NOTES.read(env, user) : [];
-    const count = waiting.filter(({ id, at }) => this.waitingIds.has(id) && at > oldestTime).length;
+    const count = [...this.waiting.values()].filter(({ note }) => note.at > oldestTime).length;
     if (count > 0)
       this.options.log(
         `The hub has lost ${pluralize(count, 'note')} of yours. ctx resends each once its entry is back.`,
@@ -91,7 +90,7 @@ export class NoteHandBack {
 
   /** Call this when entries have arrived. */
   async retry(): Promise<void> {
-    if (this.isWaiting) await this.handBack(({ id }) => this.waitingIds.has(id));
+    if (this.isWaiting) await this.handBack(({ id }) => this.waiting.has(id));
   }
 
   private async handBack(mayBeLost: (note: KeptNote) => boolean): Promise<void> {
@@ -113,7 +112,7 @@ export class NoteHandBack {
 
     const resent = checked.filter(({ id, state }) => state === 'wanted' && results.get(id)?.state === 'stored');
     if (resent.length > 0) log(`Resent ${pluralize(resent.length, 'note')} of yours, which the hub had lost.`);
-    this.waitingIds = new Set([...results.values()].filter(({ state }) => state === 'waiting').map(({ id }) => id));
+    this.waiting = new Map([...results].filter(([, { state }]) => state === 'waiting'));
   }
 
   private async check(notes: readonly KeptNote[]): Promise<CheckedNote[]> {
