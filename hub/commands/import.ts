@@ -274,8 +274,8 @@ async function importFile(run: CommandRun, source: string): Promise<void> {
 const IMPORT_HELP = `
 Entries keep their ID, project and timestamp. Duplicates are skipped, and so
 are versions that may bring erased text back. The command lists each version
-that it leaves out, with the reason. Replies, flags and answers keep their writer
-and their order, unless the file erases or hides them.
+that it leaves out, with the reason. Replies, flags and answers keep their
+writer and their order, unless the file erases or hides them.
 
 Exit codes:
   0   Every entry was imported or already present

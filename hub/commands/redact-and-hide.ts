@@ -259,9 +259,10 @@ Examples:
 
 const UNHIDE_HELP = `
 If an entry was edited after you hid it, readers get only its newest version, so
-that its history doesn't show the hidden text. The entry keeps its number, author
-and notes, except for notes that repeat a hidden line. Other notes may quote the
-hidden text in other words, so ctx lists them first, and asks in a terminal.
+that its history doesn't show the hidden text. The entry keeps its number,
+author and notes, except for notes that repeat a hidden line. Other notes may
+quote the hidden text in other words, so ctx lists them first, and asks in a
+terminal.
 
 Examples:
   $ ctx hub unhide shop/0198a2c4

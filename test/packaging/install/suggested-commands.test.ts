@@ -110,7 +110,9 @@ describe('suggested commands', () => {
       // A missing argument is fine: the text only mentioned the command's name.
       if (
         code !== 0 &&
-        !/missing required argument|needs a title|: Specify |An invitation is required|^Usage:/.test(stderr)
+        !/missing required argument|argument missing|needs a title|: Specify |An invitation is required|^Usage:/.test(
+          stderr,
+        )
       )
         failed.push(`ctx ${command}: ${code}: ${stderr}`);
     }
