@@ -63,28 +63,22 @@ const BROWSERS = ['chrome136', 'firefox138', 'safari18.4'];
 
 /**
  * Builds diagrams.js, which contains Mermaid. Started as a worker, it lays out diagrams. Loaded by a VS Code webview, it
- * finds the page's diagrams and starts that worker from its own text.
+ * only defines a function, from whose text the page starts that worker.
  */
 async function buildDiagrams(outdir, plugins) {
-  const [worker, webview] = await Promise.all(
-    ['worker-main.ts', 'webview-main.ts'].map((name) =>
-      esbuild.build({
-        entryPoints: [`core/reading/diagrams/${name}`],
-        bundle: true,
-        format: 'iife',
-        target: BROWSERS,
-        supported: { 'template-literal': false },
-        minify: true,
-        metafile: true,
-        write: false,
-        plugins,
-        logLevel: 'warning',
-      }),
-    ),
-  );
-  const text =
-    `function runDiagramWorker(){\n${worker.outputFiles[0].text}}\n` +
-    `if(typeof document==="undefined")runDiagramWorker();else{\n${webview.outputFiles[0].text}}\n`;
+  const worker = await esbuild.build({
+    entryPoints: ['core/reading/diagrams/worker-main.ts'],
+    bundle: true,
+    format: 'iife',
+    target: BROWSERS,
+    supported: { 'template-literal': false },
+    minify: true,
+    metafile: true,
+    write: false,
+    plugins,
+    logLevel: 'warning',
+  });
+  const text = `function runDiagramWorker(){\n${worker.outputFiles[0].text}}\nif(typeof document==="undefined")runDiagramWorker();\n`;
   fs.mkdirSync(outdir, { recursive: true });
   fs.writeFileSync(path.join(outdir, 'diagrams.js'), text);
   // A webview decodes the script in its page's encoding.
@@ -93,10 +87,13 @@ async function buildDiagrams(outdir, plugins) {
   return { define: { CTX_DIAGRAMS_URL: JSON.stringify(url) }, inputs: worker.metafile.inputs };
 }
 
-/** Builds the script of the editor's pages, which the extension puts inside each page. */
+/** Builds the script and the style of the editor's pages, which the extension puts inside each page. */
 async function buildPageScript(plugins) {
   const { outputFiles, metafile } = await esbuild.build({
-    entryPoints: ['extension/webview/page-main.ts'],
+    entryPoints: ['extension/webview/page-main.tsx', 'extension/webview/page.css'],
+    outdir: 'page',
+    jsx: 'automatic',
+    jsxImportSource: 'preact',
     bundle: true,
     format: 'iife',
     target: BROWSERS,
@@ -106,7 +103,8 @@ async function buildPageScript(plugins) {
     plugins,
     logLevel: 'warning',
   });
-  return { define: { CTX_PAGE_SCRIPT: JSON.stringify(outputFiles[0].text) }, inputs: metafile.inputs };
+  const [script, style] = outputFiles.map(({ text }) => JSON.stringify(text));
+  return { define: { CTX_PAGE_SCRIPT: script, CTX_PAGE_STYLE: style }, inputs: metafile.inputs };
 }
 
 const PAGE = 'hub/web-ui';

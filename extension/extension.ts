@@ -147,7 +147,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
   const statusBar = new StatusBar(projects);
   const view = new FeedView(projects, (counts) => statusBar.setCounts(counts));
   const languageService = new LanguageService(path.join(extensionPath, 'dist', 'language-server.js'), log);
-  const rules = createRulesFeature(context, projects, languageService, log);
+  const rules = createRulesFeature(context, { projects, view }, languageService, log);
   const feed = new FeedController(view, projects, { ...rules, workspaceState, log });
   const projectsView = new ProjectsView(projects, view, feed, log);
   const recordsView = new RecordsView(projects, view);
@@ -225,7 +225,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
     watchSetupStep(projects, hub),
     pages,
     whatsNew,
-    providePages(projects, context.extensionUri),
+    providePages({ projects, view }, context.extensionUri),
     serveReplyBoxes(app),
     provideVersionDocuments(projects),
     provideWritingView(),

@@ -4,7 +4,7 @@ import * as vscode from 'vscode';
 import { toPlainTitle, toSingleLine } from '../../core/model/entry/untrusted-text';
 import { findCitations } from '../../core/reading/code-links/citations';
 import type { EntryView } from '../../core/reading/view/entry-view';
-import { escapeMarkdown } from '../feed/pages/entry-markdown';
+import { escapeMarkdown } from '../feed/pages/hover-markdown';
 import { describeCitedEntry, isAtCitation, findDefinition } from '../language/citation-hints';
 import type { Project } from '../project/project';
 import { toCitationRange } from './citation-decorations';

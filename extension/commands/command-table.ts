@@ -17,7 +17,7 @@ import { type FileAddress, openLinkedFile } from '../feed/pages/page-links';
 import type { UnsharedRow } from '../feed/rows/needs-you-items';
 import type { RuleAddress } from '../language/rule-links';
 import type { Project } from '../project/project';
-import type { FileRange } from '../rules/rule-page-html';
+import type { FileRange } from '../rules/rule-layout';
 import { openRuleMatch } from '../rules/rule-pages';
 import { setUpAgents } from './agents/agents';
 import { type App, chooseTrustedProject, requireConnected } from './common/app';

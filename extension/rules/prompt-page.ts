@@ -1,71 +1,64 @@
 /** A page that asks the user to confirm something. Only one is open at a time. */
 
 import * as vscode from 'vscode';
-import { toHtmlDocument } from '../feed/pages/page-html';
-import { OPEN_MATCH_COMMAND } from './rule-page-html';
+import { toTabName } from '../common/safe-text';
+import { LivePage } from '../feed/pages/live-page';
+import type { Answer, QuestionPage } from '../webview/page-messages';
+import { OPEN_MATCH_COMMAND } from './rule-layout';
 
-type PromptKind = 'follow' | 'update' | 'share' | 'create';
+const BUTTON_LABELS = {
+  follow: 'Follow',
+  share: 'Share Rule',
+  create: 'Create Rule',
+  update: 'Accept Update',
+} as const;
 
-interface PagePrompt {
+export type PromptKind = keyof typeof BUTTON_LABELS;
+
+interface Prompt extends Omit<QuestionPage, 'kind' | 'button'> {
   readonly kind: PromptKind;
-  readonly title: string;
-  /** Must contain a button with the ID `confirm`. */
-  readonly html: string;
-  /** Defines `getChoice()`, whose result is sent when the user confirms. It may define `onData(data)` too. */
-  readonly script: string;
-  /** Passed to `onData` when it resolves. */
-  readonly data?: Promise<unknown>;
+  /** What it is about, for its tab. */
+  readonly name: string;
 }
 
-/**
- * The script that every prompt starts with. A command confirms by clicking the button, so that it uses the user's
- * choices and does nothing while the button is disabled.
- */
-const SCRIPT = `
-const editor = acquireVsCodeApi();
-const button = document.getElementById('confirm');
-button.addEventListener('click', () => editor.postMessage(getChoice()));
-window.addEventListener('message', ({ data }) => (data === 'confirm' ? button.click() : onData(data)));
-`;
-
 export class PromptPage implements vscode.Disposable {
-  private openPrompt: { readonly kind: PromptKind; readonly panel: vscode.WebviewPanel } | undefined;
+  private openPrompt: { readonly kind: PromptKind; readonly page: LivePage<Answer> } | undefined;
 
-  /** @returns undefined if the user closes the page, or if another prompt replaces it */
-  async ask<Choice>({ kind, title, html, script, data }: PagePrompt): Promise<Choice | undefined> {
+  /**
+   * @param laterOffers replaces the offers once it resolves
+   * @returns undefined if the user closes the page, or if another prompt replaces it
+   */
+  ask(
+    { kind, name, ...content }: Prompt,
+    laterOffers?: Promise<NonNullable<Prompt['offers']>>,
+  ): Promise<Answer | undefined> {
     this.dispose();
-    const options = {
-      enableScripts: true,
-      enableCommandUris: [OPEN_MATCH_COMMAND],
+    const button = BUTTON_LABELS[kind];
+    const title = toTabName(kind === 'share' || kind === 'create' ? `${button} ${name}` : name);
+    const panel = vscode.window.createWebviewPanel('ctxHubPrompt', title, vscode.ViewColumn.Active, {
       retainContextWhenHidden: true,
-      localResourceRoots: [],
-    };
-    const panel = vscode.window.createWebviewPanel('ctxHubPrompt', title, vscode.ViewColumn.Active, options);
-    const { webview } = panel;
-    this.openPrompt = { kind, panel };
-    webview.html = toHtmlDocument(html, SCRIPT + script);
+    });
+    const answer = Promise.withResolvers<Answer | undefined>();
+    const page = new LivePage<Answer>(panel, { commands: [OPEN_MATCH_COMMAND], respond: answer.resolve });
+    this.openPrompt = { kind, page };
+    panel.onDidDispose(() => {
+      if (this.openPrompt?.page === page) this.openPrompt = undefined;
+      answer.resolve(undefined);
+    });
 
-    const isCurrent = (): boolean => this.openPrompt?.panel === panel;
-    void data?.then((value) => isCurrent() && webview.postMessage(value));
-
-    try {
-      return await new Promise<Choice | undefined>((resolve) => {
-        webview.onDidReceiveMessage(resolve);
-        panel.onDidDispose(() => resolve(undefined));
-      });
-    } finally {
-      if (isCurrent()) this.openPrompt = undefined;
-      panel.dispose();
-    }
+    const question = { ...content, kind: 'question', button } as const;
+    page.show(question);
+    void laterOffers?.then((offers) => page.show({ ...question, offers }));
+    return answer.promise.finally(() => void panel.dispose());
   }
 
   /** Does nothing unless the active tab is a prompt of this kind. */
   confirm(kind: PromptKind): void {
-    if (this.openPrompt?.kind === kind && this.openPrompt.panel.active)
-      void this.openPrompt.panel.webview.postMessage('confirm');
+    if (this.openPrompt?.kind === kind && this.openPrompt.page.panel.active)
+      this.openPrompt.page.post({ kind: 'confirm' });
   }
 
   dispose(): void {
-    this.openPrompt?.panel.dispose();
+    this.openPrompt?.page.panel.dispose();
   }
 }

@@ -1,8 +1,9 @@
 /** The formatted part of a violation's hover. All of a rule's text is untrusted. Does not import `vscode`. */
 
 import { escapeInvisible, toPlainTitle } from '../../core/model/entry/untrusted-text';
+import { buildPage } from '../../core/reading/page/build-page';
 import { MAX_RULE_TITLE_LENGTH } from '../../core/rules/base/limits';
-import { sanitizeMarkdown } from '../feed/pages/entry-markdown';
+import { printMarkdown } from '../feed/pages/hover-markdown';
 import type { RuleDetails } from './rule-info';
 
 /**
@@ -33,7 +34,7 @@ export function formatRuleHover(
   if (!isNew) sentences.push("This violation isn't new.");
 
   return [removeTitle(excerpt, title), sentences.join(' ')]
-    .map((text) => sanitizeMarkdown(escapeInvisible(text)))
+    .map((text) => printMarkdown(buildPage({ form: 'rule', text: escapeInvisible(text) }, {}).body))
     .filter((text) => text !== '')
     .join('\n\n');
 }

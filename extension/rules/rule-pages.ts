@@ -6,23 +6,26 @@ import { tryParseJson } from '../../core/base/try-parse-json';
 import { getWarnings } from '../../core/model/entry/entry-warnings';
 import { formatAuthor } from '../../core/model/entry/untrusted-text';
 import { getPersonName } from '../../core/model/protocol/roles';
+import type { ConversationData } from '../../core/reading/page/page-data';
 import { coalesce } from '../common/coalesce';
 import { findHistory } from '../feed/entries/entry-page';
 import { findReader } from '../feed/entries/entry-reader';
 import { parseEntryUri, RULE_PAGE_EDITOR } from '../feed/entries/entry-uri';
-import { LivePage } from '../feed/pages/live-page';
-import { loadConversation } from '../feed/pages/load-conversation';
-import { markdownToHtml, textToHtml } from '../feed/pages/page-html';
-import { getPlace, onDidChangePlace } from '../feed/pages/page-places';
+import { openConversationPage } from '../feed/pages/conversation-pages';
+import { loadConversation, type PageServices } from '../feed/pages/load-conversation';
+import { onDidChangeQuestions, toShownPage } from '../feed/pages/page-editor';
+import { getPlace, onDidChangePlace, type RequestedPlace } from '../feed/pages/page-places';
 import { createRulePageUri, RULE_PAGE_SCHEME } from '../language/rule-links';
 import { isWithinFolder } from '../language/rules/document-projects';
-import type { WorkspaceProjects } from '../project/projects';
 import type { RuleDetails, RulePageData, RuleReference } from './rule-info';
-import { type FileRange, PAGE_COMMANDS, renderRulePage, type RulePageContent } from './rule-page-html';
+import { type FileRange, PAGE_COMMANDS, layOutRule, type RulePageContent } from './rule-layout';
 import { WITHHELD_NOTE } from './rule-rows';
 import type { WorkspaceRules } from './workspace-rules';
 
-interface PageSubject extends Pick<RulePageContent, 'root' | 'details' | 'warnings' | 'conversation'> {
+interface PageSubject extends Pick<RulePageContent, 'root' | 'details' | 'warnings'> {
+  /** For a rule in the feed. */
+  readonly conversation?: ConversationData;
+  readonly place?: RequestedPlace | undefined;
   readonly reference: RuleReference;
   /** What to show if the rule can't be read. */
   readonly fallback: string;
@@ -73,7 +76,7 @@ function explainFailedSearch(error: unknown): string {
 
 export class RulePages implements vscode.CustomReadonlyEditorProvider {
   constructor(
-    private readonly projects: WorkspaceProjects,
+    private readonly services: PageServices,
     private readonly workspaceRules: WorkspaceRules,
   ) {}
 
@@ -97,14 +100,16 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
     const { operations } = this.workspaceRules;
     const cancellation = new vscode.CancellationTokenSource();
 
-    const page = new LivePage(uri, panel, { commands: PAGE_COMMANDS });
+    const page = openConversationPage(uri, panel, { commands: PAGE_COMMANDS });
     const showRule = (): void => {
-      if (shownRule !== undefined) page.show(renderRulePage({ ...shownRule, matches }));
+      if (shownRule === undefined) return;
+      const article = { ...layOutRule({ ...shownRule, matches }), conversation: shownRule.conversation };
+      page.show(toShownPage({ article, markdown: '' }, shownRule.place));
     };
-    const showInsteadOfRule = (html: string): void => {
+    const showInsteadOfRule = (text: string): void => {
       shownRule = undefined;
       searchKey = undefined;
-      page.show(html);
+      page.show(toShownPage(text, undefined));
     };
 
     // Run one search at a time, because in a large project, files can be saved faster than it can be searched.
@@ -129,7 +134,7 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
         const rule = subject && (await operations.call('describe', subject.root, subject.reference));
         if (currentDraw !== drawCount) return;
         if (subject === undefined || rule === undefined) {
-          showInsteadOfRule(markdownToHtml(subject?.fallback ?? 'This rule is no longer available.'));
+          showInsteadOfRule(subject?.fallback ?? 'This rule is no longer available.');
           return;
         }
         if (shownRule === undefined && rule.checks.length > 0) matches = 'Searching this project…';
@@ -137,8 +142,7 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
         showRule();
         searches.request();
       } catch (error) {
-        if (currentDraw === drawCount)
-          showInsteadOfRule(`<p>Couldn't show the rule. ${textToHtml(getErrorMessage(error))}</p>`);
+        if (currentDraw === drawCount) showInsteadOfRule(`Couldn't show the rule. ${getErrorMessage(error)}`);
       }
     };
 
@@ -150,7 +154,8 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
       vscode.workspace.onDidGrantWorkspaceTrust(searchAgain),
       this.workspaceRules.onDidChange(draw),
       onDidChangePlace((key) => key === uri.toString() && draw()),
-      this.projects.onFeedEvent(([, { kind }]) => kind !== 'gone' && draw()),
+      onDidChangeQuestions(this.services.view, uri, () => void draw()),
+      this.services.projects.onFeedEvent(([, { kind }]) => kind !== 'gone' && draw()),
       panel.onDidChangeViewState(() => {
         // Other programs may have changed files while the page was hidden.
         if (panel.visible && !wasVisible) searchAgain();
@@ -181,7 +186,7 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
     }
 
     const address = parseEntryUri(uri);
-    const project = address && (await findReader(this.projects, address.source));
+    const project = address && (await findReader(this.services.projects, address.source));
     const history = address && project && (await findHistory(project.openCatalog(), address));
     if (project === undefined || history === undefined) return undefined;
 
@@ -190,7 +195,15 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
     const day = new Date(receivedAt).toLocaleDateString('en-US', { dateStyle: 'medium' });
     const source = `Hub project ${origin}, shared by ${formatAuthor(getPersonName(client))} on ${day}`;
     const warnings = getWarnings({ held, flag, replaced_for }).map(({ text }) => text);
-    const conversation = (await loadConversation(project, history.entry, getPlace(uri))).render();
-    return { root: project.id, reference: { content, origin, source }, warnings, conversation, fallback: content };
+    const place = getPlace(uri);
+    const conversation = (await loadConversation(this.services, project, history.entry, place)).layOut();
+    return {
+      root: project.id,
+      reference: { content, origin, source },
+      warnings,
+      conversation,
+      place,
+      fallback: content,
+    };
   }
 }

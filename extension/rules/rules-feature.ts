@@ -6,10 +6,10 @@ import type { PlanOf } from '../../core/client/operations/checkout';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { hasRuleFiles } from '../../core/client/rules/has-rule-files';
 import { loadReadState } from '../feed/model/read-state';
+import type { PageServices } from '../feed/pages/load-conversation';
 import type { LanguageService } from '../language/client';
 import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
-import type { WorkspaceProjects } from '../project/projects';
 import { findUnsharedEntries } from '../share/unshared-entries';
 import { ActiveFile } from './active-file';
 import { RuleOperationsClient } from './operations-client';
@@ -38,12 +38,12 @@ export interface RulesFeature {
 
 export function createRulesFeature(
   { workspaceState, subscriptions }: vscode.ExtensionContext,
-  projects: WorkspaceProjects,
+  services: PageServices,
   languageService: LanguageService,
   log: vscode.LogOutputChannel,
 ): RulesFeature {
   const operations = new RuleOperationsClient((request, token) => languageService.sendOperation(request, token));
-  const workspace = new WorkspaceRules(projects, operations, log);
+  const workspace = new WorkspaceRules(services.projects, operations, log);
   const activeFile = new ActiveFile(workspace, log);
   const thisFile = new ThisFile(workspace, activeFile);
   const view = new RulesView(workspace, thisFile);
@@ -52,7 +52,7 @@ export function createRulesFeature(
   subscriptions.push(
     promptPage,
     languageService.onDidChangeRules((root) => workspace.reload(root)),
-    new RulePages(projects, workspace).register(),
+    new RulePages(services, workspace).register(),
     provideRuleHover(operations),
     workspace,
     activeFile,

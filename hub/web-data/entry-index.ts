@@ -272,6 +272,7 @@ function createRowBuilder(
       passage: highlight(second ?? first),
       // Leave out the line number if the match is in another version's text, which the page doesn't show.
       line: hit?.match.content === entry.content ? excerpts?.line : undefined,
+      note: hit?.match.reply?.sequence,
       ...(second !== undefined && { summary: highlight(first) }),
       ...(corrections.length === 0 ? {} : { corrections }),
       ...(isRelated ? { via: 'meaning' } : {}),
@@ -648,6 +649,8 @@ export class EntryIndex {
       standing: toReleasedText(entry).standing,
       ...pickLifecycleFields(entry),
       reason: findRetirementReason(entry),
+      reply_count: entry.reply_count,
+      successor_retired: entry.isSuccessorRetired,
       authors: entry.authors?.map((name) => toSingleLine(name)),
       proposed_text: entry.draft && entry.proposed && escapeInvisible(entry.proposed.content),
       history: toPageHistory(view.entries.listChanges(version), version.type),

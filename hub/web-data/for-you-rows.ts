@@ -5,10 +5,9 @@ import type { EntryReader } from '../../core/machine/cache-db/entry-reader';
 import { selectForYou } from '../../core/machine/cache-db/for-you';
 import type { Sqlite } from '../../core/machine/database/sqlite';
 import { getOldestMentionTime, type MentionId } from '../../core/model/entry/done-mentions';
-import { entryKey, getPersonName } from '../../core/model/entry/entry';
-import { describeNote } from '../../core/model/entry/notes';
+import { entryKey } from '../../core/model/entry/entry';
+import { describeMention, describeNote } from '../../core/model/entry/notes';
 import { advance } from '../../core/model/entry/positions';
-import { toSafeName } from '../../core/model/entry/untrusted-text';
 import type { Mention, Recipient } from '../../core/model/lifecycle/audience';
 import type { ForYouList, ForYouRow } from '../../core/model/protocol/web-api';
 import type { ReceivedView } from '../../core/reading/view/entry-view';
@@ -22,16 +21,18 @@ const MAX_LISTED_ITEMS = 100;
 interface Item extends MentionId {
   readonly entry: ReceivedView;
   readonly isMention: boolean;
+  /** Set for a mention in the entry's text. */
+  readonly name?: string | undefined;
   readonly isRead?: boolean | undefined;
   readonly summary: string;
   readonly getQuote: () => string;
 }
 
 function toMentionItem(entry: ReceivedView, mention: Mention): Item {
-  const { sequence, at, client, isRead } = mention;
-  const summary = `${toSafeName(getPersonName(client)) || 'Someone'} mentioned you`;
+  const { sequence, at, isRead } = mention;
+  const name = mention.note === undefined ? mention.name : undefined;
   const getQuote = (): string => previewMention(mention, entry, MAX_QUOTE_LENGTH) ?? '';
-  return { entry, sequence, at, isMention: true, isRead, summary, getQuote };
+  return { entry, sequence, at, isMention: true, isRead, name, summary: describeMention(mention), getQuote };
 }
 
 const toIds = (items: readonly Item[]): MentionId[] =>
@@ -40,7 +41,7 @@ const toIds = (items: readonly Item[]): MentionId[] =>
 /** @param items an entry's, oldest first. A question is quoted even if other replies have followed it. */
 function toRow(key: string, items: readonly Item[], newest: Item): ForYouRow {
   const mentions = items.filter(({ isMention }) => isMention);
-  const { entry, summary, getQuote, sequence } = mentions.at(-1) ?? newest;
+  const { entry, summary, getQuote, sequence, name } = mentions.at(-1) ?? newest;
   const otherUnread = items.filter((item) => item.isRead !== true && item.sequence !== sequence);
   const otherCount = mentions.length === 0 ? 0 : new Set(otherUnread.map((item) => item.sequence)).size;
   return {
@@ -53,6 +54,7 @@ function toRow(key: string, items: readonly Item[], newest: Item): ForYouRow {
     // Done also reads these.
     summary: otherCount === 0 ? summary : `${summary} (and ${pluralize(otherCount, 'more unread note')})`,
     quote: getQuote(),
+    ...(name === undefined ? { note: sequence } : { name }),
     mentions: toIds(mentions),
   };
 }

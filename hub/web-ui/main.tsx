@@ -7,6 +7,7 @@ import { LINK_SECRET_PREFIX, SIGN_IN_CODE } from '../../core/model/protocol/brow
 import { INVITATION_PATTERN, isInvitationTo } from '../../core/model/protocol/invitation-link';
 import { getPersonName } from '../../core/model/protocol/roles';
 import { BEHIND_NOTICE, WEB_UI_HOST } from '../../core/model/protocol/web-api';
+import { focusReplyBox, hasDraft } from '../../core/reading/components/reply-box';
 import { HubScreen } from './admin/hub-dashboard';
 import { Icon, Link } from './common/components';
 import { copyLink } from './common/copy-link';
@@ -21,6 +22,7 @@ import { ProjectsScreen } from './projects/projects';
 import { RulesScreen } from './rules/rules';
 import { InvitationScreen, LinkScreen, OperatorSignIn, SignIn, SignOutButton, AwaitingApproval } from './sign-in';
 import * as state from './state/state';
+import { PageHost } from './text/page-host';
 
 /* Layout. */
 
@@ -95,6 +97,7 @@ function Sidebar(): JSX.Element {
           <>
             <span class="user" title={`Signed in as ${user.name}`}>
               {getPersonName(user.name)}
+              {user.operator && user.replies !== 'no_user' ? ' (operator)' : ''}
             </span>
             <SignOutButton />
           </>
@@ -135,11 +138,10 @@ function ShortcutsDialog(): JSX.Element {
     if (areShortcutsOff.value) localStorage.setItem(SHORTCUTS_OFF_KEY, 'true');
     else localStorage.removeItem(SHORTCUTS_OFF_KEY);
   };
-  const shortcuts = SHORTCUTS.filter(([key]) => key !== 'g h' || state.currentUser.value?.operator === true);
   return (
     <Dialog title="Keyboard shortcuts">
       <dl>
-        {shortcuts.map(([key, description]) => (
+        {SHORTCUTS.map(([key, description]) => (
           <div key={key}>
             <dt>
               <kbd>{key}</kbd>
@@ -158,7 +160,7 @@ function ShortcutsDialog(): JSX.Element {
 
 /** Moves the focus through the entries of a screen that has no selection. */
 function moveFocus(offset: number): void {
-  const links = [...document.querySelectorAll<HTMLElement>('main :is(.index, .brief, .tree, .for-you) a')];
+  const links = [...document.querySelectorAll<HTMLElement>('main :is(:is(.index, .brief, .tree) a, .item .open)')];
   links[Math.max(0, links.indexOf(document.activeElement as HTMLElement) + offset)]?.focus();
 }
 
@@ -207,7 +209,7 @@ function runShortcut(key: string): boolean {
     j: () => moveSelection(1),
     k: () => moveSelection(-1),
     c: copyLink,
-    r: () => document.querySelector<HTMLElement>('.reply-box textarea')?.focus(),
+    r: focusReplyBox,
     g: () => (isAfterGoKey = true),
     '/': () => focusOn('#search'),
     '?': () => (state.dialog.value = <ShortcutsDialog />),
@@ -235,7 +237,7 @@ function escapePage(): void {
 /** Handles a key, and returns whether it had a meaning. */
 function handleKey({ target, key }: KeyboardEvent): boolean {
   if (target instanceof HTMLTextAreaElement) {
-    if (key === 'Escape') target.blur();
+    if (key === 'Escape' && !hasDraft()) target.blur();
     return false;
   }
   const inField = target instanceof HTMLInputElement;
@@ -255,7 +257,8 @@ function handleKey({ target, key }: KeyboardEvent): boolean {
     else escapePage();
     return true;
   }
-  return !inField && !areShortcutsOff.peek() && runShortcut(key);
+  // R only leads back to the draft.
+  return !inField && !areShortcutsOff.peek() && (key === 'r' || !hasDraft()) && runShortcut(key);
 }
 
 addEventListener('keydown', (event) => {
@@ -382,6 +385,11 @@ async function start(): Promise<void> {
 const root = document.getElementById('page');
 if (root !== null) {
   root.replaceChildren();
-  render(<Page />, root);
+  render(
+    <PageHost>
+      <Page />
+    </PageHost>,
+    root,
+  );
 }
 void start();

@@ -160,7 +160,7 @@ export const CI = [
       installing(realAgents, 'agents'),
       // A VS Code window costs about a minute of CPU time, so only the campaign runs the other workbench scenarios.
       extension('two-windows', '--only', 'ui', '--files', 'two-windows'),
-      extension('workbench', '--only', 'ui', '--files', 'unread,rule-diagnostics'),
+      extension('workbench', '--only', 'ui', '--files', 'unread,questions,rule-diagnostics'),
       extension('extension', '--only', 'host'),
       installing(web),
       folder('fault-injection/simulation', 2),

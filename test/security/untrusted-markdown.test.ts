@@ -9,11 +9,12 @@ import { marked } from 'marked';
 import type { StoredEntry } from '../../core/model/entry/entry';
 import { renderUntrustedEntry, escapeInvisible } from '../../core/model/entry/untrusted-text';
 import { toMessageText } from '../../extension/common/safe-text';
-import { NO_LINKS } from '../../extension/feed/pages/entry-markdown';
-import { renderListedEntryHtml, renderPageHtml, type PageLinks } from '../../extension/feed/pages/entry-page-html';
-import { layOutEntry, toHoverMarkdown } from '../../extension/feed/pages/page-markdown';
+import { toHoverMarkdown } from '../../extension/feed/pages/hover-markdown';
+import { layOutEntry } from '../../extension/feed/pages/page-layout';
+import type { EntryLinks } from '../../extension/feed/pages/page-sections';
 import { HOSTILE_ENTRIES } from '../support/hostile-entries';
 import { blocksOf, nodesOf, textOf } from '../support/markdown';
+import { printArticle } from '../support/print-html';
 import { scaled } from '../support/scale';
 
 const entryOf = (content: string): StoredEntry => ({
@@ -59,7 +60,7 @@ const PAGE_PARTS = [
 ];
 
 const HARMLESS_TAG =
-  /^<\/?(?:main|article|nav|h[1-6]|div|span|small|p|a|b|strong|em|del|sup|code|pre|[ou]l|li|blockquote|[bh]r|t\w+|details|summary|input)(?: (?:(?:class|id|href|title|align|start|role|scope|tabindex|aria-label)="[^"]*"|type="checkbox" disabled|checked|open))*>$/;
+  /^<\/?(?:h[2-6]|div|span|small|p|a|b|bdi|strong|em|del|sup|code|pre|[ou]l|li|blockquote|[bh]r|t\w+|details|summary|input)(?: (?:(?:class|id|href|title|align|start|role|scope|tabindex|aria-label)="[^"]*"|type="checkbox" disabled|checked|open))*>$/;
 
 /** Markdown node types that do more than display text. External links are allowed if the reader can see the URL. */
 const ACTING = ['html', 'image', 'imageReference', 'linkReference', 'definition'];
@@ -120,7 +121,7 @@ describe('untrusted Markdown', function () {
     const document = toHoverMarkdown(layOutEntry(entryOf(source)));
     const found = (type: string): readonly string[] => nodesOf(document, type).map(textOf);
     assert.deepEqual(found('heading'), ['Keep this title']);
-    assert.deepEqual(found('inlineCode'), ['this', 'docs/x.md']);
+    assert.deepEqual(found('inlineCode'), ['this']);
     assert.deepEqual(found('link'), ['the guide']);
     assert.deepEqual(found('code'), ['select 1;']);
     assert.equal(found('listItem').length, 3);
@@ -148,35 +149,29 @@ describe('untrusted Markdown', function () {
     // Every path leads to an image, and every citation to a record.
     const cited = { id: 'b', type: 'decision', origin: 'beta', title: '"><b onclick=x>' } as const;
     const pathLink = { href: '#path', tooltip: cited.title, title: cited.title, readImage: () => ({ uri: 'data:,' }) };
-    const links: PageLinks = {
+    const links: EntryLinks = {
       resolve: () => cited,
       getHref: () => '#entry',
       paths: new Map(['a', 'b', 'y'].map((file) => [file, pathLink])),
       findCited: () => pathLink,
     };
-    const checkPage = async (content: string, pageLinks: PageLinks = NO_LINKS): Promise<void> => {
-      const parts = layOutEntry(entryOf(content), pageLinks);
-      const html = await renderPageHtml(parts, pageLinks, () => Promise.resolve(undefined));
-      const listed = await renderListedEntryHtml(
-        { parts, links: pageLinks },
-        { href: '#entry', summary: undefined },
-        () => Promise.resolve(undefined),
-      );
-      for (const text of [html, listed]) assert.equal(text.split('</article>').length, 2, content);
-      for (const [tag] of (html + listed).matchAll(/<[^>]*>?/g)) {
+    const checkPage = (content: string, pageLinks: EntryLinks = {}): void => {
+      const article = layOutEntry(entryOf(content), pageLinks);
+      for (const [tag] of printArticle(article).matchAll(/<[^>]*>?/g)) {
         if (/^<img src="data:," alt="[^"]*"(?: width="[\w%]+")?>$/.test(tag)) continue;
         assert.match(tag, HARMLESS_TAG, content);
         if (tag.includes(' href=')) assert.match(tag, /^<a href="(?:https:|#)/, content);
       }
     };
-    const checkText = async (text: string): Promise<void> => {
+    const checkText = (text: string): void => {
+      checkDocument(`Title\n\n${text}`);
       const document = `---\nname: ${text.split('\n', 1)[0]}\n---\n${text}`.replaceAll(/^/gm, '> ');
-      await checkPage(text);
-      await checkPage(`Title\n\n${text}`);
-      await checkPage(`Title\n\n**Record**: ADR-2\n\n**Document**:\n${document}\n\n**Source**: adr/2.md`, links);
+      checkPage(text);
+      checkPage(`Title\n\n${text}`);
+      checkPage(`Title\n\n**Record**: ADR-2\n\n**Document**:\n${document}\n\n**Source**: adr/2.md`, links);
     };
-    for (const { content } of HOSTILE_ENTRIES) await checkPage(content);
-    for (const part of PAGE_PARTS) await checkText(part);
+    for (const { content } of HOSTILE_ENTRIES) checkPage(content);
+    for (const part of PAGE_PARTS) checkText(part);
     const texts = fc
       .array(fc.constantFrom(...PARTS, ...PAGE_PARTS), { maxLength: 40 })
       .map((chosen) => chosen.join(''));

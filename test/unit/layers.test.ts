@@ -24,6 +24,8 @@ const IMPURE =
 /** The layer rules. The first rule with a matching folder applies, so more specific rules come first. */
 const RULES: readonly Rule[] = [
   { folder: 'core/reading/diagrams', packages: /^mermaid$/, alone: true },
+  { folder: 'core/reading/components', packages: /^(preact|preact\/hooks)$/ },
+  { folder: 'extension/webview', packages: /^(preact|preact\/hooks)$/ },
   { folder: 'core/machine/git', packages: /^(node:|yaml$)/ },
   { folder: 'core/client/agent-files', packages: /^(node:|zod$|jsonc-parser$|smol-toml$)/ },
   { folder: 'core/client/project', packages: /^(node:|zod$|uuid$|yaml$)/ },
@@ -68,8 +70,8 @@ const RULES: readonly Rule[] = [
   { folder: 'cli/common', packages: /^(node:|commander$|zod$|uuid$|marked$|get-east-asian-width$)/ },
   { folder: 'cli', packages: /^(node:|commander$|zod$|uuid$)/ },
   { folder: 'extension/language', packages: /^(node:|vscode$|vscode-languageclient|vscode-languageserver|uuid$)/ },
-  { folder: 'extension/feed', packages: /^(node:|vscode$|marked$)/ },
-  { folder: 'extension/rules', packages: /^(node:|vscode$|marked$|vscode-languageserver$)/ },
+  { folder: 'extension/feed', packages: /^(node:|vscode$)/ },
+  { folder: 'extension/rules', packages: /^(node:|vscode$|vscode-languageserver$)/ },
   { folder: 'extension/share', packages: /^(node:|vscode$|uuid$|zod$)/ },
   { folder: 'extension', packages: /^(node:|vscode$|vscode-languageclient|vscode-languageserver|uuid$)/ },
 ];

@@ -76,7 +76,13 @@ export class SyncSession {
 
     let failure: HubError | undefined;
     try {
-      status.update({ address: session.address, head: session.hello.head, etag: session.hello.etag });
+      const { etag, identity } = session.hello;
+      status.update({
+        address: session.address,
+        head: session.hello.head,
+        etag,
+        isReader: 'role' in identity && identity.role === 'reader',
+      });
       // Start sending without waiting for missed entries to be replayed.
       if (shouldSend) sender.start(session, AbortSignal.any([signal, this.resetController.signal]));
       const head = await this.listen(ledger).catch(onHubError(() => this.resync(), 'diverged'));

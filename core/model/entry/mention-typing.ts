@@ -1,6 +1,6 @@
-/** Completes a mention in a text that is being typed. */
+/** Reads a text that is being typed, and completes a mention in it. */
 
-import { blankFencedCode } from '../../base/code-fence';
+import { findFencedCode } from '../../base/code-fence';
 import { findTypedMention } from './mentions';
 
 export interface TypedText {
@@ -15,13 +15,18 @@ export interface Replacement {
   readonly text: string;
 }
 
+/** Whether a fence above the cursor is still open there. */
+export function isInCodeBlock({ text, cursor }: TypedText): boolean {
+  const block = findFencedCode(text.slice(0, cursor)).at(-1);
+  return block?.isClosed === false && text.slice(block.end, cursor).trim() === '';
+}
+
 /** Like `findTypedMention`, for a text that may have several lines and code blocks. */
 export function findMentionAtCursor({ text, cursor }: TypedText): string | undefined {
   const before = text.slice(0, cursor);
   const line = before.slice(before.lastIndexOf('\n') + 1);
   const typed = findTypedMention(line);
-  const isInCodeBlock = typed !== undefined && !blankFencedCode(before).endsWith(line);
-  return isInCodeBlock ? undefined : typed;
+  return typed === undefined || isInCodeBlock({ text, cursor }) ? undefined : typed;
 }
 
 /** Replaces the whole mention around the cursor, and adds the space that ends it. */

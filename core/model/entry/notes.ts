@@ -1,6 +1,6 @@
 /** The notes of an entry, which are its flags, their answers and its replies, and their wording on every surface. */
 
-import { MAX_REASON_LENGTH } from '../../base/limits';
+import { MAX_REASON_LENGTH, MAX_REPLY_LENGTH } from '../../base/limits';
 import { pluralize } from '../../base/units';
 import { type FlagChange, getPersonName, type ReplyFormat } from './entry';
 import { escapeInvisible, escapeLine, toSafeName } from './untrusted-text';
@@ -78,6 +78,20 @@ export function buildConversation(flagNotes: readonly Note[], replies: EntryNote
 
 export const isNoteBy = (note: Pick<Note, 'client'>, client: string): boolean =>
   getPersonName(note.client) === getPersonName(client);
+
+/** Whether a note is the user's own, and has a text that the hub can find. */
+export const canErase = (note: Note, client: string): boolean =>
+  note.sequence !== 0 && note.text !== '' && isNoteBy(note, client);
+
+/** @returns undefined if the reply isn't too long */
+export const describeLongReply = ({ length }: string): string | undefined =>
+  length > MAX_REPLY_LENGTH ? `The reply has ${length} characters, and the limit is ${MAX_REPLY_LENGTH}.` : undefined;
+
+export const READER_CANNOT_REPLY = 'Your role is reader, so you can’t reply. A hub operator can make you a writer.';
+
+/** Says who has mentioned the user. The result has no untrusted text. */
+export const describeMention = ({ client }: Pick<Note, 'client'>): string =>
+  `${toSafeName(getPersonName(client)) || 'Someone'} mentioned you`;
 
 /** Returns what users call a note. */
 export function getNoteNoun({ kind }: Pick<Note, 'kind'>): 'flag' | 'answer' | 'reply' {

@@ -2,8 +2,8 @@
 
 import { removeColorCodes } from '../../base/color-codes';
 import { HubError } from '../../base/errors';
-import { MAX_REPLY_LENGTH } from '../../base/limits';
 import { checkContent, normalizeContent } from '../entry/entry';
+import { describeLongReply } from '../entry/notes';
 import { findSecret } from './secret-scanner';
 
 /**
@@ -15,10 +15,9 @@ export function parseReplyText(input: string): string {
   // The first of several lines keeps its indentation, which may be that of code.
   const text = content.includes('\n') ? content : content.trim();
   if (text === '') throw new HubError('invalid', 'The reply is empty. Nothing was sent.');
-  if (text.length > MAX_REPLY_LENGTH) {
-    const problem = `The reply has ${text.length} characters, and the limit is ${MAX_REPLY_LENGTH}. Nothing was sent.`;
-    throw new HubError('invalid', problem, { advice: 'Shorten it, or link to a longer text.' });
-  }
+  const excess = describeLongReply(text);
+  if (excess !== undefined)
+    throw new HubError('invalid', `${excess} Nothing was sent.`, { advice: 'Shorten it, or link to a longer text.' });
   checkContent(text);
 
   const secret = findSecret(text);

@@ -65,6 +65,8 @@ export interface EntryRow extends Omit<EntryLink, 'title'> {
   readonly passage: HighlightedText;
   /** The line of a record's document on which the matching passage starts, not counting front matter. */
   readonly line?: number | undefined;
+  /** The position in the log of the reply that the passage is from. */
+  readonly note?: number | undefined;
   /** The completed or respelled words of the query that the entry matches. */
   readonly corrections?: readonly Correction[];
   /** Set if the entry has none of the query's words, but a similar meaning. */
@@ -253,7 +255,9 @@ interface NoteRow {
 }
 
 /** A full entry. Invisible characters in untrusted text are escaped. */
-export interface EntryDetail extends EntryLink, LifecycleFields, TextTargets, Pick<EntryRow, 'reason'> {
+export interface EntryDetail extends EntryLink, LifecycleFields, TextTargets, Pick<EntryRow, 'reason' | 'reply_count'> {
+  /** Set if the successor was itself retired, so that neither applies. */
+  readonly successor_retired?: true | undefined;
   /** By this, the hub finds the entry's images. It isn't sent. */
   readonly record_hash?: string | undefined;
   /** If the number was that of a hidden first version, the IDs that a link with it may have. */
@@ -430,6 +434,10 @@ export interface ForYouRow {
   /** Who did what, such as `ada mentioned you`. */
   readonly summary: string;
   readonly quote: string;
+  /** The position in the log of the note that is quoted. */
+  readonly note?: number | undefined;
+  /** If the quote is from the entry's text, the name by which that mentions the user. */
+  readonly name?: string | undefined;
   /** The open mentions. */
   readonly mentions: readonly MentionId[];
 }

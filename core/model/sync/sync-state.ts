@@ -20,6 +20,8 @@ export interface SyncSnapshot {
   readonly etag?: string | undefined;
   /** Whether the node can't reach a leader, and no better node has been found. `head` may be outdated then. */
   readonly isLeaderless?: boolean | undefined;
+  /** Whether the user's role lets them only read. */
+  readonly isReader?: boolean | undefined;
   readonly outbox: number;
   /** The error from the last attempt to send the outbox. */
   readonly outboxError?: HubError | undefined;

@@ -38,20 +38,21 @@ import {
 } from './links';
 import { Outline } from './outline';
 import { findBlockAt, type PageBlock } from './page-blocks';
-import { type CodeBlock, element, type PageNode, toAnchorId } from './tree';
+import type { PageText } from './page-data';
+import { element, type PageNode, toAnchorId } from './tree';
 
 export interface PageSource {
   /**
    * - `document` is a record or a guide, in which a bold label is only text.
    * - `fields` is the whole text of any other entry.
-   * - `value` is one field of such an entry. Its HTML is shown as text, its links show their destinations, and its
-   *   headings get no anchors to link to.
+   * - `rule` is a text that people review for agents to follow.
+   * - `title` is one line. It has no links, because it may be inside one.
    * - `reply` is a reply. Its HTML and its headings are shown as text.
    */
-  readonly form: 'document' | 'fields' | 'value' | 'reply';
+  readonly form: 'document' | 'fields' | 'rule' | 'title' | 'reply';
   readonly text: string;
-  /** The rest of the entry, which may define the text's links or use its definitions. */
-  readonly context?: string;
+  /** Shows all that agents read: HTML as text, and each link's destination. A rule and a title always do. */
+  readonly hidesNothing?: boolean;
   readonly frontMatter?: string | undefined;
   /** Rows to add to those of the front matter. */
   readonly fields?: readonly (readonly [name: string, value: string])[];
@@ -61,14 +62,6 @@ export interface PageSource {
   readonly buildReferences?: (name: string, value: string) => PageNode | undefined;
 }
 
-export interface Page {
-  readonly frontMatter: PageNode;
-  /** List items. A short text has none. */
-  readonly outline: readonly PageNode[];
-  readonly body: PageNode;
-  readonly codeBlocks: readonly CodeBlock[];
-}
-
 interface Scope extends LinkScope {
   /** How deeply the current token is nested. The page's top-level blocks are at 1. */
   readonly nestingDepth: number;
@@ -76,7 +69,6 @@ interface Scope extends LinkScope {
   readonly passage: PageBlock | undefined;
   readonly outline: Outline;
   readonly footnotes: Footnotes;
-  readonly codeBlocks: CodeBlock[];
   readonly unusedDefinitions: Tokens.Def[];
 }
 
@@ -130,22 +122,20 @@ function buildHeading(
   { depth: writtenLevel, tokens, anchor }: Pick<HeadingToken, 'depth' | 'tokens' | 'anchor'>,
   scope: Scope,
 ): PageNode {
-  const { form } = scope.source;
-  if (form === 'value') return element('h3', {}, buildTokens(tokens, scope));
   const { level, id } = scope.outline.add(writtenLevel, getShownText(tokens).trim());
-  // The page's title is the only first-level heading, and an entry's headings rank below the names of its fields.
-  const tag = `h${form === 'document' ? Math.min(level + 2, 6) : 4}`;
+  // The page's title is the only first-level heading.
+  const tag = `h${Math.min(level + 2, 6)}`;
   const target = anchor === undefined || toAnchorId(anchor) === id ? [] : buildTarget(anchor);
   return element(tag, { id }, target, buildTokens(tokens, scope));
 }
 
-/** Puts a field's name on its own line above the value. */
+/** Turns a field's name into a heading, which ranks above the author's own. */
 function buildParagraph(paragraph: Tokens.Paragraph, scope: Scope): PageNode {
   const { form, buildReferences } = scope.source;
   const fields = form === 'fields' && scope.nestingDepth === 1 ? splitFields(paragraph) : [];
   if (fields.length === 0) return element('p', {}, buildTokens(paragraph.tokens, scope));
   return fields.map(({ name, value, tokens }) => [
-    element('h3', { id: scope.outline.add(0, name).id, class: 'field' }, buildInline(name, scope)),
+    element('h2', { id: scope.outline.add(0, name).id, class: 'field' }, buildInline(name, scope)),
     value === '' ? [] : element('p', {}, buildReferences?.(name, value) ?? buildTokens(tokens, scope)),
   ]);
 }
@@ -187,11 +177,10 @@ function buildTable({ header, rows }: Tokens.Table, scope: Scope): PageNode {
 }
 
 /** Builds a code block. Any text after its language is shown above it, because agents read that too. */
-function buildCode({ text, lang = '' }: Tokens.Code, { codeBlocks, source }: Scope): PageNode {
+function buildCode({ text, lang = '' }: Tokens.Code, { source }: Scope): PageNode {
   const language = lang.toLowerCase().split(/[\s{]/, 1)[0] ?? '';
   // A diagram is an image, which a reply can't have.
   const block = { code: text, language: source.form === 'reply' && language === 'mermaid' ? '' : language };
-  codeBlocks.push(block);
   return /^[\w+#-]{0,20}$/.test(lang) ? block : [element('p', { class: 'code-label muted' }, lang), block];
 }
 
@@ -301,8 +290,7 @@ function buildToken(token: AnyToken, scope: Scope): PageNode {
 
 function buildTokens(tokens: readonly Token[], outerScope: Scope): PageNode {
   const scope = { ...outerScope, nestingDepth: outerScope.nestingDepth + 1 };
-  const { form } = scope.source;
-  const nested = form === 'value' || form === 'reply' ? tokens : nestElements(tokens);
+  const nested = scope.showsDestinations || scope.source.form === 'reply' ? tokens : nestElements(tokens);
   return nested.map((token) => markPassage(token, buildToken(token, scope), scope));
 }
 
@@ -322,39 +310,39 @@ function buildFrontMatter(properties: readonly FrontMatterRow[], scope: Scope): 
   return [rows.length === 0 ? [] : table, buildCollapsed('Comment', comments)];
 }
 
-/** Builds a collapsed list of link definitions. In a field's value, it is open if the entry doesn't use one of them. */
-function buildDefinitions({ unusedDefinitions, source }: Scope): PageNode {
-  const { form, context = '' } = source;
-  if (unusedDefinitions.length === 0) return [];
-  const labels = new Set(context.toLowerCase().match(/\[[^[\]]+\](?!:)/g));
-  const isOpen = form === 'value' && unusedDefinitions.some(({ tag }) => !labels.has(`[${tag}]`));
-  const lines = unusedDefinitions.map(({ raw }) => raw.trim());
-  return buildCollapsed('Link definitions', lines, isOpen);
+function lexSource({ form, text }: PageSource, hasDialects: boolean): Token[] {
+  if (form === 'title') return lexLine(text);
+  return form === 'reply' ? lexReply(text) : lexPage(text, { hasDialects });
 }
 
-export function buildPage(source: PageSource, links: TextLinks): Page {
-  const { form, text, context = '', frontMatter = '', passageLine } = source;
+export function buildPage(source: PageSource, links: TextLinks): PageText {
+  const { form, text, frontMatter = '', passageLine } = source;
   const rows = listFrontMatterRows(frontMatter);
   const settings = new Set(listSiteSettings(rows));
   const properties = rows.filter((row) => !settings.has(row));
 
-  const tokens = form === 'reply' ? lexReply(text) : lexPage(text, { context, hasDialects: form !== 'value' });
+  const { hidesNothing = form === 'rule' || form === 'title' } = source;
+  const tokens = lexSource(source, !hidesNothing);
   const scope: Scope = {
     ...links,
     source,
     nestingDepth: 0,
-    showsDestinations: form === 'value',
+    showsDestinations: hidesNothing,
+    ...(form === 'title' && { outerHref: '' }),
     passage: passageLine === undefined ? undefined : findBlockAt(tokens, expandTemplateLinks(text), passageLine),
     outline: new Outline(),
     footnotes: new Footnotes(tokens),
-    codeBlocks: [],
     unusedDefinitions: [],
   };
 
   const body = [
     buildTokens(tokens, scope),
     scope.footnotes.buildList((footnote) => buildTokens(footnote, { ...scope, nestingDepth: 1 })),
-    buildDefinitions(scope),
+    buildCollapsed(
+      'Link definitions',
+      scope.unusedDefinitions.map(({ raw }) => raw.trim()),
+      hidesNothing,
+    ),
     buildCollapsed(
       'Site settings',
       Array.from(settings, ([name, value]) => [`${name}: `, buildInline(value, scope)]),
@@ -362,5 +350,8 @@ export function buildPage(source: PageSource, links: TextLinks): Page {
   ];
 
   const outline = text.length < MIN_OUTLINED_LENGTH ? [] : scope.outline.buildItems();
-  return { frontMatter: buildFrontMatter(properties, scope), outline, body, codeBlocks: scope.codeBlocks };
+  return { isDocument: form === 'document', outline, body: [buildFrontMatter(properties, scope), body] };
 }
+
+/** @param title one escaped line */
+export const buildTitle = (title: string): PageNode => buildPage({ form: 'title', text: title }, {}).body;

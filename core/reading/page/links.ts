@@ -9,6 +9,7 @@ import { toSafeLink } from '../../model/entry/untrusted-markdown';
 import { escapeLine } from '../../model/entry/untrusted-text';
 import { type Citation, findCitations } from '../code-links/citations';
 import type { WikiLinkToken } from '../lexer/base/tokens';
+import { markMentions, type PageMentions } from './mark-mentions';
 import { element, type PageNode, toAnchorId } from './tree';
 
 export type PageImage =
@@ -30,11 +31,11 @@ export interface LinkTarget {
 export const withoutImage = ({ readImage: _readImage, ...target }: LinkTarget): LinkTarget => target;
 
 /** What a product can link to. */
-export interface TextLinks {
+export interface TextLinks extends PageMentions {
   /** By the text with which the page names each path. */
   readonly paths?: ReadonlyMap<string, LinkTarget> | undefined;
   /** Resolves a link's destination, in place of `paths`. */
-  readonly findTarget?: (href: string) => LinkTarget | undefined;
+  readonly findTarget?: ((href: string) => LinkTarget | undefined) | undefined;
   /** Finds the record that a line cites, such as `ADR-23`. */
   readonly findCited?: ((citation: Citation, line: string) => LinkTarget | undefined) | undefined;
   /** Finds an image that the hub publishes for this page. */
@@ -68,21 +69,23 @@ const MAX_REPEATED_LENGTH = 500;
 
 const buildNote = (text: string): PageNode => [' ', element('span', { class: 'muted' }, escapeLine(text))];
 
-export const buildAnchor = (label: PageNode, { href, tooltip, host }: LinkTarget, showsHost = true): PageNode => [
+const buildAnchor = (label: PageNode, { href, tooltip, host }: LinkTarget, showsHost = true): PageNode => [
   element('a', { href, title: escapeLine(tooltip) }, label),
   showsHost && host !== undefined ? buildNote(`on ${host}`) : [],
 ];
 
-function linkCitations(line: string, { findCited }: TextLinks): PageNode {
+function linkCitations(line: string, links: TextLinks): PageNode {
+  const { findCited } = links;
+  const buildWords = (text: string): PageNode => markMentions(replaceSymbols(text), links);
   const nodes: PageNode[] = [];
   let offset = 0;
   for (const citation of findCited === undefined ? [] : findCitations([line])) {
     const target = findCited?.(citation, line);
     if (target === undefined || citation.column < offset) continue;
-    nodes.push(replaceSymbols(line.slice(offset, citation.column)), buildAnchor(citation.text, target));
+    nodes.push(buildWords(line.slice(offset, citation.column)), buildAnchor(citation.text, target));
     offset = citation.column + citation.text.length;
   }
-  return [nodes, replaceSymbols(line.slice(offset))];
+  return [nodes, buildWords(line.slice(offset))];
 }
 
 /** Shows a record's title in place of its path, unless the title precedes it, as in `Use a queue (adr/2.md)`. */

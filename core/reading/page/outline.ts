@@ -15,8 +15,8 @@ const MIN_OUTLINE_ITEMS = 3;
 /** The class of an item, by how far it is indented. */
 const ITEM_KINDS = [undefined, 'minor', 'least'];
 
-export const buildOutlineItem = (id: string, text: string, kind?: string): PageNode =>
-  element('li', { class: kind }, element('a', { href: `#${id}` }, text));
+const buildOutlineItem = (id: string, text: string, kind?: string): PageNode =>
+  element('li', { class: kind }, element('a', { href: `#${id}`, 'data-anchor': id }, text));
 
 export class Outline {
   private readonly headings: Heading[] = [];

@@ -1,17 +1,16 @@
-/** The sanitized form of an entry's text, which the web UI prints with Preact and the editor as HTML. */
+/** The sanitized form of an entry's text, which `core/reading/components` prints. */
 
-/** A string is always text. Tags and attribute names come only from the lists and literals in this folder. */
+/** A string is always text. Tags and attribute names come only from lists and literals in our code. */
 export type PageNode = string | PageElement | CodeBlock | readonly PageNode[];
 
 type Attributes = Readonly<Record<string, string | number | boolean | undefined>>;
 
-interface PageElement {
+export interface PageElement {
   readonly tag: string;
   readonly attributes: Attributes;
   readonly children: readonly PageNode[];
 }
 
-/** Each product colors code and draws diagrams in its own way. */
 export interface CodeBlock {
   readonly code: string;
   /** Untrusted text, in lowercase. */

@@ -1,4 +1,4 @@
-/** Does the work of the reply box on an entry's page: it keeps the draft, lists users and sends the reply. */
+/** Does the work of the conversation on an entry's page: it keeps the draft, lists users and sends the reply. */
 
 import * as vscode from 'vscode';
 import { getErrorMessage, HubError } from '../../../core/base/errors';
@@ -6,9 +6,11 @@ import { SavedText } from '../../common/text-prompt';
 import { showSuccess, showWarning } from '../../common/vscode-helpers';
 import { readEntry } from '../../feed/entries/entry-reader';
 import { type EntryAddress, MISSING_ENTRY_MESSAGE, parseEntryUri } from '../../feed/entries/entry-uri';
-import { type LivePage, onReplyBoxRequest, type ReplyBoxEvent } from '../../feed/pages/live-page';
+import { type ConversationPage, serveConversations } from '../../feed/pages/conversation-pages';
+import { setPlace } from '../../feed/pages/page-places';
 import { openEditorCheckout } from '../../project/open-checkout';
 import { addMentionSummary, listUserNames, warnAboutMentions } from '../../share/mentions';
+import type { ConversationRequest } from '../../webview/page-messages';
 import { type App, requireTrust } from '../common/app';
 import { describeUnsentNote } from './note-prompt';
 
@@ -32,51 +34,70 @@ async function sendReply(app: App, address: EntryAddress, text: string): Promise
   };
 }
 
-function reportFailure(page: LivePage, error: unknown): undefined {
-  const problem = describeUnsentNote(error, 'reply');
-  if (page.isVisible) page.respond({ kind: 'failed', problem });
-  else void showWarning(problem);
-}
-
 /** Nothing is queued, so the text stays in the box until the hub has it. */
 async function sendDraft(
   app: App,
-  page: LivePage,
+  page: ConversationPage,
   address: EntryAddress,
   saved: SavedText,
   text: string,
 ): Promise<void> {
-  const finish = await sendReply(app, address, text).catch((error: unknown) => reportFailure(page, error));
-  if (finish === undefined) return;
+  const { loadCount } = page;
+  const finish = await sendReply(app, address, text).catch((error: unknown) => {
+    const problem = describeUnsentNote(error, 'reply');
+    if (!page.isVisible || page.loadCount !== loadCount) void showWarning(problem);
+    throw new Error(problem);
+  });
   // A page that is hidden or closed by now can't clear its draft.
   if (saved.value === text) saved.value = '';
-  page.respond({ kind: 'sent', text });
-  await finish();
+  finish().catch((error: unknown) => app.log.warn(`reply box: ${getErrorMessage(error)}`));
 }
 
-async function saveDraft({ panel }: LivePage, saved: SavedText, text: string): Promise<void> {
+async function saveDraft({ panel }: ConversationPage, saved: SavedText, text: string): Promise<void> {
   saved.value = text;
   // Like an edited file, a page with a draft isn't replaced by the next preview.
   const isPreview = panel.active && vscode.window.tabGroups.activeTabGroup.activeTab?.isPreview === true;
   if (isPreview && text !== '') await vscode.commands.executeCommand('workbench.action.keepEditor');
 }
 
-async function handleRequest(app: App, { page, request }: ReplyBoxEvent): Promise<void> {
-  const address = parseEntryUri(page.uri);
-  if (address === undefined) return;
-  if (request.kind === 'listUsers') {
-    const project = app.projects.byId(address.source);
-    page.respond({ kind: 'users', users: project === undefined ? [] : await listUserNames(project) });
-    return;
-  }
+/** The last attempt to send each draft. */
+const sending = new Map<string, Promise<void>>();
 
-  const saved = new SavedText(app.context.workspaceState, `reply.${request.draft}`);
-  if (request.kind === 'loadDraft') page.respond({ kind: 'draft', text: saved.value });
-  else if (request.kind === 'send') await sendDraft(app, page, address, saved, request.text);
-  else await saveDraft(page, saved, request.text);
+async function respond(
+  app: App,
+  uri: vscode.Uri,
+  page: ConversationPage,
+  request: ConversationRequest,
+): Promise<unknown> {
+  const address = parseEntryUri(uri);
+  if (address === undefined) return undefined;
+  const project = app.projects.byId(address.source);
+  const openDraft = (draft: string): SavedText => new SavedText(app.context.workspaceState, `reply.${draft}`);
+  switch (request.kind) {
+    case 'listUsers':
+      return project === undefined ? [] : listUserNames(project);
+    case 'loadDraft':
+      // A page that has loaded again must not get a text that is about to be sent.
+      await sending.get(request.draft);
+      return openDraft(request.draft).value;
+    case 'saveDraft':
+      return saveDraft(page, openDraft(request.draft), request.text);
+    case 'send': {
+      const sent = sendDraft(app, page, address, openDraft(request.draft), request.text);
+      sending.set(
+        request.draft,
+        sent.catch(() => undefined),
+      );
+      return sent;
+    }
+    case 'showAll':
+      setPlace(uri, { showsAllNotes: true });
+      return undefined;
+    case 'erase':
+      return vscode.commands.executeCommand('ctxHub.feed.eraseNote', uri, request.sequence);
+    case 'markDone':
+      return vscode.commands.executeCommand('ctxHub.feed.markDone', uri);
+  }
 }
 
-export const serveReplyBoxes = (app: App): vscode.Disposable =>
-  onReplyBoxRequest((event) =>
-    handleRequest(app, event).catch((error: unknown) => app.log.warn(`reply box: ${getErrorMessage(error)}`)),
-  );
+export const serveReplyBoxes = (app: App): vscode.Disposable => serveConversations((...args) => respond(app, ...args));

@@ -1,7 +1,7 @@
 /** Reply, and the other commands for an entry's conversation. */
 
 import type * as vscode from 'vscode';
-import { getNoteNoun, type Note } from '../../../core/model/entry/notes';
+import { canErase, getNoteNoun, type Note } from '../../../core/model/entry/notes';
 import { toPlainTitle, toSingleLine } from '../../../core/model/entry/untrusted-text';
 import { capitalize } from '../../../core/model/fields/labels';
 import type { ReceivedView } from '../../../core/reading/view/entry-view';
@@ -17,8 +17,7 @@ import {
   parseEntryUri,
   showEntry,
 } from '../../feed/entries/entry-uri';
-import { canErase } from '../../feed/pages/conversation-html';
-import { focusReplyBox } from '../../feed/pages/live-page';
+import { focusReplyBox } from '../../feed/pages/conversation-pages';
 import { readClientName } from '../../feed/pages/load-conversation';
 import { setPlace } from '../../feed/pages/page-places';
 import { formatDay } from '../../feed/pages/page-sections';

@@ -25,10 +25,10 @@ import { entryUri, showEntry } from '../../feed/entries/entry-uri';
 import { pickGuideInFolder } from '../../feed/pages/guide-folder';
 import { MISSING_GUIDE_MESSAGE, readGuide } from '../../feed/pages/guide-renderer';
 import { type GuideAddress, type SelectedGuide, showGuide } from '../../feed/pages/guide-uri';
-import { setPlace } from '../../feed/pages/page-places';
 import { readAccess } from '../../project/query-access';
 import { type App, requireTrust } from '../common/app';
 import { toggleConsent } from '../common/query-consent';
+import { chooseStart } from './feed-commands';
 
 const { env } = process;
 const SYNC_TIMEOUT_MS = 5_000;
@@ -127,7 +127,7 @@ export async function openSentLink(app: App, uri: vscode.Uri): Promise<void> {
   if (entry === undefined) return;
 
   const page = entryUri(paths.root, entry);
-  setPlace(page, { heading: link.heading });
+  chooseStart(app, page, link.heading);
   await showEntry(page);
   await app.pages.markRead(page);
 }

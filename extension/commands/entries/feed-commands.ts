@@ -7,6 +7,7 @@ import type { Checkout } from '../../../core/client/operations/checkout';
 import { getTitle, type StoredEntry } from '../../../core/model/entry/entry';
 import { toPlainTitle } from '../../../core/model/entry/untrusted-text';
 import { findSecret } from '../../../core/model/protocol/secret-scanner';
+import { toMessageTitle } from '../../common/safe-text';
 import { showConfirmation, showInfo, showSuccess, showWarning } from '../../common/vscode-helpers';
 import { listCopyTargets, type SelectedEntry } from '../../feed/entries/entry-actions';
 import { readEntry } from '../../feed/entries/entry-reader';
@@ -46,12 +47,25 @@ function findFetchedUpdate({ rules }: App, root: string, origin: string): RuleTa
   return source && { root, source: source.name };
 }
 
+/** Makes a page open at a heading, or else at the question or the unread reply that waits for the user. */
+export function chooseStart({ view }: App, uri: vscode.Uri, heading?: string): void {
+  const entry = parseEntryUri(uri);
+  if (entry === undefined) return;
+  const { source } = entry;
+  const noteSequence = view.model.findNoteToOpen(source, entry);
+  const [question] = view.model.findOpenMentions(source, entry);
+  const { showsAllNotes } = getPlace(uri) ?? {};
+  if (heading) setPlace(uri, { heading });
+  else if (question !== undefined && question.note === undefined) setPlace(uri, { askedName: question.name });
+  else if (noteSequence !== undefined) setPlace(uri, { noteSequence, showsAllNotes });
+  else if (showsAllNotes !== true) setPlace(uri, {});
+}
+
 /** Leaves the focus in the feed, so that the user can go on to the next entry with the keyboard. */
 export async function openEntry(app: App, { source, entry, needsUpdate }: SelectedEntry): Promise<void> {
   const target = needsUpdate === true ? findFetchedUpdate(app, source, entry.origin) : undefined;
   const uri = entryUri(source, entry);
-  const noteSequence = app.view.model.findNoteToOpen(source, entry);
-  if (noteSequence !== undefined) setPlace(uri, { noteSequence, showsAllNotes: getPlace(uri)?.showsAllNotes });
+  chooseStart(app, uri);
   if (target === undefined) await showEntry(uri, true);
   else void vscode.commands.executeCommand('ctxHub.reviewRuleUpdate', { target });
   completeWalkthroughStep(app, 'read');
@@ -59,16 +73,12 @@ export async function openEntry(app: App, { source, entry, needsUpdate }: Select
 }
 
 /** Follows a link on a page. That page keeps its tab, because Go Back can't return to one that was replaced. */
-export async function openLinkedEntry(
-  { pages }: App,
-  { source, entry }: SelectedEntry,
-  heading: unknown,
-): Promise<void> {
+export async function openLinkedEntry(app: App, { source, entry }: SelectedEntry, heading: unknown): Promise<void> {
   const uri = entryUri(source, entry);
   await vscode.commands.executeCommand('workbench.action.keepEditor');
-  setPlace(uri, { heading: typeof heading === 'string' && heading !== '' ? heading : undefined });
+  chooseStart(app, uri, typeof heading === 'string' ? heading : undefined);
   await showEntry(uri);
-  await pages.markRead(uri);
+  await app.pages.markRead(uri);
 }
 
 /** @param node is `undefined` if the group was being redrawn */
@@ -147,7 +157,7 @@ export async function retractFromFeed(app: App, { source, entry }: SelectedEntry
 
   const detail =
     'The text will be deleted from the hub and other projects. Your local copy is kept. If it contains a secret, rotate the secret first: someone may already have read it.';
-  if (!(await showConfirmation(`Retract "${toPlainTitle(entry.title)}"?`, detail, 'Retract'))) return;
+  if (!(await showConfirmation(`Retract "${toMessageTitle(entry.title)}"?`, detail, 'Retract'))) return;
 
   const hasSecret = findSecret(local.content) !== undefined;
   const report = await (await openEditorCheckout(project.paths)).retract(local.id);

@@ -15,7 +15,7 @@ import type { SelectedEntry } from '../../feed/entries/entry-actions';
 import { showIgnoredWarning } from '../../project/ignored-warning';
 import type { Project } from '../../project/project';
 import { confirmChanges } from '../../rules/confirm-rule-page';
-import { chooseRulesToFollow } from '../../rules/follow-page';
+import { chooseRulesToFollow } from '../../rules/confirm-rule-page';
 import { formatReviewQuestion } from '../../rules/review-question';
 import type { PendingUpdate } from '../../rules/rule-info';
 import type { RuleProject } from '../../rules/rule-project';

@@ -26,6 +26,8 @@ export interface ResultPage {
   readonly editor: string;
   /** The line of a guide's passage. */
   readonly line?: number;
+  /** The position in the log of the reply that was found. */
+  readonly noteSequence?: number | undefined;
 }
 
 /** A result has a page, and any other row has an action. */
@@ -82,6 +84,7 @@ function describeEntry(project: Project, hit: Hit<EntryView>, position: number):
     page: {
       uri: entryUri(project.id, { ...entry, origin }),
       editor: kind === 'rule' ? RULE_PAGE_EDITOR : ENTRY_PAGE_EDITOR,
+      noteSequence: hit.match.reply?.sequence,
     },
     icon: warnings.length === 0 ? icon : 'warning',
     title: toQuickPickText(entry.title),

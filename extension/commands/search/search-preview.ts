@@ -3,6 +3,8 @@
 import * as vscode from 'vscode';
 import { findTab } from '../../feed/entries/entry-uri';
 import { setPlace } from '../../feed/pages/page-places';
+import type { App } from '../common/app';
+import { chooseStart } from '../entries/feed-commands';
 import type { ResultPage } from './search-items';
 
 /** Debounces the preview, so that typing or holding down an arrow key doesn't open every result. */
@@ -32,11 +34,12 @@ export class Preview {
   }
 
   /** @param chosen the page to open. As in Go to File, it keeps its tab. */
-  async close(chosen: ResultPage | undefined): Promise<void> {
+  async close(app: App, chosen: ResultPage | undefined): Promise<void> {
     clearTimeout(this.timer);
     await this.pendingPreview;
     if (chosen === undefined) return this.restore();
     setPlace(chosen.uri, chosen);
+    if (chosen.noteSequence === undefined) chooseStart(app, chosen.uri);
     await this.open(chosen, { preview: false });
   }
 

@@ -126,7 +126,7 @@ async function pickResult(app: App, query: string): Promise<vscode.Uri | undefin
     hubRequests.abort();
     // Close the search unless a page was chosen, because an action asks its own questions.
     if (chosenItem?.page === undefined) quickPick.hide();
-    await preview.close(chosenItem?.page);
+    await preview.close(app, chosenItem?.page);
     await chosenItem?.action?.();
     return chosenItem?.page?.uri;
   } finally {

@@ -13,43 +13,40 @@ import { NO_PAGES, type ProjectPages } from '../../../core/documents/guides/guid
 import { hashEntryPage } from '../../../core/machine/files/record-page-hash';
 import { getTitle, type StoredEntry } from '../../../core/model/entry/entry';
 import { getEntryKind, getPreviewText } from '../../../core/model/entry/entry-kind';
-import type { EntryNotes } from '../../../core/model/entry/notes';
+import type { Note } from '../../../core/model/entry/notes';
+import { describeReplyCount } from '../../../core/model/entry/notes';
 import type { ReadMark } from '../../../core/model/entry/read-mark';
 import { getStage } from '../../../core/model/entry/stage';
 import { getSourcePath } from '../../../core/model/fields/parse';
+import { getRecordBody } from '../../../core/model/fields/record-content';
 import type { Mention } from '../../../core/model/lifecycle/audience';
 import { findReferences, findSuccessorReference } from '../../../core/model/lifecycle/references';
 import type { ChainLink } from '../../../core/model/lifecycle/replacement-chain';
 import { formatLabeledTitle } from '../../../core/reading/code-links/link-text';
 import { withoutImage } from '../../../core/reading/page/links';
 import { mayHaveImage } from '../../../core/reading/page/list-images';
-import { escapeHtml } from '../../../core/reading/page/print-html';
+import { markMentions } from '../../../core/reading/page/mark-mentions';
+import { type ArticleData, buildHref, type CardData } from '../../../core/reading/page/page-data';
+import { element, type PageNode } from '../../../core/reading/page/tree';
 import { extractSummary } from '../../../core/reading/search/excerpts';
 import type { EntryView, ReceivedView } from '../../../core/reading/view/entry-view';
 import { previewMention } from '../../../core/reading/view/previews';
 import { findRetirementReason } from '../../../core/reading/view/retirement-reason';
 import { toMessageText } from '../../common/safe-text';
 import { describeShare } from '../../language/share-states';
-import type { WorkspaceProjects } from '../../project/projects';
 import { readAccess } from '../../project/query-access';
 import { listStageActions } from '../entries/entry-actions';
 import { awaitsShare, findOpenChange, hasUnsentText } from '../entries/entry-page';
 import { loadPages, type ReadEntry, readEntry, type ReadingProject } from '../entries/entry-reader';
 import { MISSING_ENTRY_MESSAGE, parseEntryUri } from '../entries/entry-uri';
 import { type CitingFiles, findCitingFiles } from './citing-files';
-import type { EntryLinks } from './entry-markdown';
-import {
-  type Highlighter,
-  type PageContent,
-  type PageLinks,
-  type PageLoader,
-  renderListedEntryHtml,
-} from './entry-page-html';
+import { toHoverMarkdown } from './hover-markdown';
 import { HubImages } from './hub-images';
 import { describeListedChange } from './listed-change';
-import { type ConversationPlace, loadConversation } from './load-conversation';
+import { type ConversationPlace, loadConversation, type PageServices } from './load-conversation';
+import { buildEntryText, layOutEntry, layOutHeader, type PageExtras } from './page-layout';
 import { buildActionHref, ACTION_TITLES, toFileHref } from './page-links';
-import { layOutEntry, type PageExtras, toHoverMarkdown } from './page-markdown';
+import type { EntryLinks, LinkedEntry } from './page-sections';
 import { SlowLookup } from './slow-lookup';
 import { createMentionFinder, toPathLinks } from './text-links';
 
@@ -62,6 +59,21 @@ const PAGES_WAIT_MS = 1_000;
 const MAX_LISTED_LENGTH = 1_200;
 const MAX_LISTED_LINES = 24;
 
+export interface PageContent {
+  /** An entry's title as it is written, for its tab. */
+  readonly title?: string;
+  readonly article: ArticleData;
+  /** The text in which to look for a heading. */
+  readonly markdown: string;
+}
+
+export interface PageLoader {
+  /** @returns the page, or the reason why there is none */
+  load(place: ConversationPlace | undefined): Promise<PageContent | string>;
+  /** Makes the next load look again for what is slow to find. */
+  invalidate(): void;
+}
+
 /** What takes a while to load. The page appears without it, and is drawn again when it arrives. */
 interface SlowParts {
   readonly citing: SlowLookup<CitingFiles>;
@@ -73,7 +85,7 @@ interface SlowParts {
 async function loadReferences(
   reader: ReadingProject,
   { origin: owner, content }: Pick<StoredEntry, 'origin' | 'content'>,
-): Promise<EntryLinks['resolve']> {
+): Promise<NonNullable<EntryLinks['resolve']>> {
   const references = findReferences(content);
   if (references.length === 0) return () => undefined;
   const findReferenced = await reader.openCatalog().loadReferenced(references, owner);
@@ -111,10 +123,14 @@ function listActions(entry: ReadEntry): (keyof typeof ACTION_TITLES)[] {
 }
 
 /** Loads the notes that a banner needs. Treats an unusable cache as empty, since the feed logs the reason. */
-async function loadNotes(reader: ReadingProject, entry: EntryView | undefined): Promise<EntryNotes | undefined> {
-  if (entry === undefined) return undefined;
-  const catalog = reader.openCatalog();
-  return catalog.loadConversation(entry).catch(onHubError(() => undefined));
+async function loadNotes(reader: ReadingProject, entry: EntryView | undefined): Promise<readonly Note[] | undefined> {
+  const conversation =
+    entry &&
+    (await reader
+      .openCatalog()
+      .loadConversation(entry)
+      .catch(onHubError(() => undefined)));
+  return conversation?.notes;
 }
 
 /** Finds the entry that will replace this one once it is merged. */
@@ -207,8 +223,8 @@ export async function describeHover(
   if (shown === undefined) return undefined;
   const excerpt = { ...shown, content: getExcerpt(shown.content), reason: findRetirementReason(shown) };
   const links = { resolve: await loadReferences(entry.reader, excerpt) };
-  const flagNotes = await loadNotes(entry.reader, entry.shared?.entry);
-  return toHoverMarkdown(layOutEntry(excerpt, links, { flagNotes }), links, event);
+  const notes = await loadNotes(entry.reader, entry.shared?.entry);
+  return toHoverMarkdown(layOutEntry(excerpt, links, { notes }), event);
 }
 
 /** Finds the related entries, and leaves out each label that wouldn't open its entry. */
@@ -269,6 +285,7 @@ async function loadImages(
 }
 
 async function describePage(
+  services: PageServices,
   entry: ReadEntry,
   slow: SlowParts,
   place: ConversationPlace | undefined,
@@ -285,17 +302,17 @@ async function describePage(
     const pages = await slow.pages.get(() => loadPages(reader, origin, owner).catch(() => NO_PAGES));
     return pages ?? NO_PAGES;
   };
-  const conversation = shared && (await loadConversation(reader, shared.entry, place));
+  const conversation = shared && (await loadConversation(services, reader, shared.entry, place));
   const targets = await loadPathTargets(
     { paths: reader.paths, project: reader.origin, openFolders: entry.openFolders, env: process.env },
-    { ...shown, notes: conversation?.notes.notes },
+    { ...shown, notes: conversation?.notes },
     owner?.id === reader.id ? local?.file : undefined,
     findPages,
   );
-  const getHref: PageLinks['getHref'] = (linked) => buildActionHref('open', { source: reader.id, entry: linked });
-  const links: PageLinks = {
+  const links: EntryLinks = {
     resolve: await loadReferences(reader, shown),
-    getHref,
+    getHref: (linked) => buildActionHref('open', { source: reader.id, entry: linked }),
+    askedName: place?.askedName,
     paths: toPathLinks(targets, page),
     findImage: await loadImages(entry, shown, slow.images),
     findCited: createMentionFinder(related?.mentioned ?? [], page),
@@ -310,10 +327,8 @@ async function describePage(
   const extras: PageExtras = {
     notice: explainText(entry),
     omitsLabel: related && related.label === undefined,
-    flagNotes: conversation?.notes,
-    conversation: conversation?.render(links),
+    notes: conversation?.notes,
     pendingSuccessor: await findPendingSuccessor(entry),
-    actions: listActions(entry).map((action) => [ACTION_TITLES[action], buildActionHref(action, selected)]),
     history: shared && { ...shared.changes, getHref: (versionId) => buildActionHref('history', selected, versionId) },
     relations: related && {
       ...related,
@@ -324,65 +339,65 @@ async function describePage(
       },
     },
   };
-  const parts = layOutEntry({ ...shown, ...related?.bannerFields }, links, extras);
-  return { title: getTitle(content), parts, links };
+  const laidOut = conversation?.layOut(links);
+  const actions = listActions(entry)
+    .filter((action) => action !== 'reply' || laidOut?.noReplyReason === undefined)
+    .map((action) => buildHref(buildActionHref(action, selected), ACTION_TITLES[action]));
+  const article = {
+    ...layOutEntry({ ...shown, ...related?.bannerFields }, links, extras),
+    actions,
+    conversation: laidOut,
+  };
+  return { title: getTitle(content), article, markdown: getRecordBody(content) ?? content };
 }
 
-function renderMention(mention: Mention, entry: ReceivedView): string | undefined {
-  const line = previewMention(mention, entry, MAX_LISTED_LENGTH);
-  return line && `<blockquote class="quote">${escapeHtml(line)}</blockquote>`;
-}
-
-interface ListOptions {
-  readonly highlight: Highlighter;
+interface CardOptions {
   /** Says which of the entry's versions the user has read, so that the card can show what changed since then. */
   readonly mark: ReadMark | undefined;
-  /** HTML to show above the text. */
-  readonly note: string | undefined;
-  /** The mention that must be shown, even if the rest of the text isn't. */
+  /** A mention in the text, which the card leads with. */
   readonly mentioned: Mention | undefined;
   readonly omitsProject: boolean;
 }
 
-/** Renders an entry for a list of many. It leaves out what is slow to find, and links to images instead of loading them. */
-export async function renderListedEntry(
+/** Lays out an entry for a list of many. It leaves out what is slow to find, and links to images instead of loading them. */
+export async function layOutCard(
   reader: ReadingProject,
   entry: ReceivedView,
-  { highlight, mark, omitsProject, note, mentioned }: ListOptions,
-): Promise<string> {
+  { mark, omitsProject, mentioned }: CardOptions,
+): Promise<Omit<CardData, 'tools'>> {
   const { origin, kind, createdAt: timestamp } = entry;
   const source = reader.id;
   const shown = { ...entry, timestamp, content: getPreviewText(kind, entry.content) };
-  const getHref: PageLinks['getHref'] = (linked) => buildActionHref('open', { source, entry: linked });
+  const getHref = (linked: LinkedEntry): string => buildActionHref('open', { source, entry: linked });
   const resolve = await loadReferences(reader, shown);
-
-  // Lay the entry out, with the change that the user hasn't read yet, if there is one.
-  const change = mark && (await describeListedChange(reader.openCatalog(), entry, mark));
-  const changeLink = ['Show change', buildActionHref('compare', { source, entry })] as const;
-  const actions = change === undefined ? [] : [changeLink];
-  const flagNotes = entry.flag && (await loadNotes(reader, entry));
-  const parts = layOutEntry(shown, { resolve, getHref }, { isCard: true, omitsProject, actions, flagNotes });
+  const notes = entry.flag && (await loadNotes(reader, entry));
+  const { source: body, ...header } = layOutHeader(shown, { resolve, getHref }, { isCard: true, omitsProject, notes });
+  const href = getHref(entry);
 
   // A long text is replaced with a summary, so only a short one needs links to files.
-  const { text, isDocument } = parts.body;
-  const isLong = isDocument || text.length > MAX_LISTED_LENGTH || text.split('\n').length > MAX_LISTED_LINES;
-  const pathReader = { paths: reader.paths, project: reader.origin, env: process.env };
-  const targets = isLong ? new Map() : await loadPathTargets(pathReader, shown);
-  const pathLinks = toPathLinks(targets, { source, origin, path: entry.path, owner: undefined });
-  const paths = new Map([...pathLinks].map(([path, target]) => [path, withoutImage(target)]));
+  async function buildText(): Promise<PageNode> {
+    const { form, text } = body;
+    if (form === 'document' || text.length > MAX_LISTED_LENGTH || text.split('\n').length > MAX_LISTED_LINES)
+      return element('p', {}, `${extractSummary(blankFencedCode(shown.content))} `, buildHref(href, 'Read more'));
+    const targets = await loadPathTargets({ paths: reader.paths, project: reader.origin, env: process.env }, shown);
+    const pathLinks = toPathLinks(targets, { source, origin, path: entry.path, owner: undefined });
+    const paths = new Map([...pathLinks].map(([path, target]) => [path, withoutImage(target)]));
+    return buildEntryText(body, { resolve, getHref, paths }).body;
+  }
 
-  const summary = isLong ? extractSummary(blankFencedCode(shown.content)) : undefined;
-  // If only a part of the text is shown, quote the paragraph that mentions the user.
-  const isPartial = isLong || change?.isEnough === true || mentioned?.proposedContent !== undefined;
-  const quote = isPartial && mentioned !== undefined ? renderMention(mentioned, entry) : undefined;
-  return renderListedEntryHtml(
-    { parts, links: { resolve, getHref, paths } },
-    { href: getHref(entry), summary, change, note: note ?? quote },
-    highlight,
-  );
+  const change = mark && (await describeListedChange(reader.openCatalog(), entry, mark));
+  const changeLink = element('p', {}, buildHref(buildActionHref('compare', { source, entry }), 'Show change'));
+  const question = mentioned && previewMention(mentioned, entry, MAX_LISTED_LENGTH);
+  return {
+    ...header,
+    href,
+    facts: entry.reply_count === undefined ? header.facts : [...header.facts, describeReplyCount(entry.reply_count)],
+    quote: question && markMentions(question, { mentions: new Set([mentioned.name]) }),
+    body: [change?.isEnough === true ? [] : await buildText(), change === undefined ? [] : [change.diff, changeLink]],
+  };
 }
 
-export function createEntryLoader(projects: WorkspaceProjects, uri: vscode.Uri, redraw: () => void): PageLoader {
+export function createEntryLoader(services: PageServices, uri: vscode.Uri, redraw: () => void): PageLoader {
   const slow: SlowParts = {
     citing: new SlowLookup(CITING_WAIT_MS, redraw),
     pages: new SlowLookup(PAGES_WAIT_MS, redraw),
@@ -391,8 +406,8 @@ export function createEntryLoader(projects: WorkspaceProjects, uri: vscode.Uri, 
   return {
     async load(place) {
       const address = parseEntryUri(uri);
-      const entry = address && (await readEntry(projects, address));
-      return (entry && (await describePage(entry, slow, place))) ?? MISSING_ENTRY_MESSAGE;
+      const entry = address && (await readEntry(services.projects, address));
+      return (entry && (await describePage(services, entry, slow, place))) ?? MISSING_ENTRY_MESSAGE;
     },
     invalidate() {
       slow.citing.invalidate();

@@ -14,12 +14,12 @@ import type { EntryView } from '../../../core/reading/view/entry-view';
 import type { WorkspaceProjects } from '../../project/projects';
 import { readAccess } from '../../project/query-access';
 import { findReader } from '../entries/entry-reader';
-import { NO_LINKS } from './entry-markdown';
-import type { PageLoader } from './entry-page-html';
+import type { PageLoader } from './entry-renderer';
 import { type GuideAddress, parseGuideUri } from './guide-uri';
 import { HubImages } from './hub-images';
+import type { PageServices } from './load-conversation';
+import { layOutGuide } from './page-layout';
 import { buildGuideHref, toFileHref } from './page-links';
-import { layOutGuide } from './page-markdown';
 import { SlowLookup } from './slow-lookup';
 import { createMentionFinder, toPathLinks } from './text-links';
 
@@ -68,16 +68,22 @@ async function loadLinkedGuide(projects: WorkspaceProjects, address: GuideAddres
   return { ...found, page, targets, citable: await listCitable(catalog, guide) };
 }
 
-export function createGuideLoader(projects: WorkspaceProjects, uri: vscode.Uri, redraw: () => void): PageLoader {
+export function createGuideLoader({ projects }: PageServices, uri: vscode.Uri, redraw: () => void): PageLoader {
   const address = parseGuideUri(uri);
   const laterVersion = new SlowLookup<GuideView | undefined>(LATER_VERSION_WAIT_MS, redraw);
   const images = new HubImages(redraw);
   let loaded: Awaited<ReturnType<typeof loadLinkedGuide>>;
+  let isStale = true;
 
   return {
     async load(place) {
       if (address === undefined) return MISSING_GUIDE_MESSAGE;
-      loaded ??= await loadLinkedGuide(projects, address);
+      if (isStale) {
+        // The hub's copy is kept while the hub is offline, so that Go Back works.
+        const reloading = loadLinkedGuide(projects, address);
+        loaded = await (loaded === undefined ? reloading : reloading.catch(onHubError(() => loaded, 'unreachable')));
+        isStale = false;
+      }
       const found = loaded;
       if (found === undefined) return MISSING_GUIDE_MESSAGE;
 
@@ -85,22 +91,20 @@ export function createGuideLoader(projects: WorkspaceProjects, uri: vscode.Uri, 
       const { source, project: origin, path, isLocal } = address;
       const later = await laterVersion.get(() => findLaterVersion(guide, pages, access).catch(() => undefined));
       const line = place?.line;
-      const parts = layOutGuide(guide, {
+      const findImage =
+        isLocal || !mayHaveImage(guide.document) ? undefined : await images.load(access, { project: origin, path });
+      const links = { paths: toPathLinks(targets, page), findCited: createMentionFinder(citable, page), findImage };
+      const article = layOutGuide(guide, links, {
         line,
         sourceUrl: findSourceUrl(guide, pages),
         editHref: isLocal ? toFileHref({ source, origin, path, line: line ?? 1 }) : undefined,
         later: later && { guide: later, href: buildGuideHref({ ...address, title: later.title, isLocal: false }) },
       });
-
-      const links = { ...NO_LINKS, paths: toPathLinks(targets, page), findCited: createMentionFinder(citable, page) };
-      const findImage =
-        isLocal || !mayHaveImage(guide.document) ? undefined : await images.load(access, { project: origin, path });
-      return { parts, links: { ...links, findImage } };
+      return { article, markdown: guide.document };
     },
 
     invalidate() {
-      // Reload only a local guide. The hub's copy is kept, so that Go Back works while the hub is offline.
-      if (address?.isLocal === true) loaded = undefined;
+      isStale = true;
       laterVersion.invalidate();
       images.invalidate();
     },

@@ -5,10 +5,16 @@ import { entryKey } from '../../../core/model/entry/entry';
 import { hasReadPast, type ReadMark } from '../../../core/model/entry/read-mark';
 import { parseRecordContent } from '../../../core/model/fields/record-content';
 import { isDraft, type Version } from '../../../core/model/lifecycle/lifecycle';
+import type { PageNode } from '../../../core/reading/page/tree';
 import type { ReceivedView } from '../../../core/reading/view/entry-view';
 import { findHistory, findVersionChange } from '../entries/entry-page';
-import { renderBriefDiff } from './diff-html';
-import type { ListedChange } from './entry-page-html';
+import { buildBriefDiff } from './build-diff';
+
+interface ListedChange {
+  readonly diff: PageNode;
+  /** Whether the user has read the earlier text, so that the change is all that they need. */
+  readonly isEnough: boolean;
+}
 
 const getWrittenText = ({ content }: Version): string => parseRecordContent(content)?.document ?? content;
 
@@ -31,6 +37,6 @@ export async function describeListedChange(
   const before = lastRead ?? findVersionChange(history, newest.id)?.before;
   if (before === undefined || before === 'file') return undefined;
 
-  const html = renderBriefDiff(getWrittenText(before), getWrittenText(newest));
-  return html === '' ? undefined : { html, isEnough: lastRead !== undefined };
+  const diff = buildBriefDiff(getWrittenText(before), getWrittenText(newest));
+  return diff === undefined ? undefined : { diff, isEnough: lastRead !== undefined };
 }

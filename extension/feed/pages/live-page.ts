@@ -1,114 +1,118 @@
-/**
- * Shows the page of an entry, a rule or a guide, and updates it without loading it again, which would interrupt a user
- * who is writing a reply.
- */
+/** Sends a page's data to its webview, and carries out what the webview asks for. */
 
 import * as vscode from 'vscode';
-import type { MessageFromPage, MessageToPage, ReplyBoxRequest, ReplyBoxResponse } from '../../webview/page-messages';
-import { hasDiagram } from './entry-page-html';
-import { toHtmlDocument } from './page-html';
+import { getErrorMessage } from '../../../core/base/errors';
+import { showError } from '../../common/vscode-helpers';
+import type { MessageFromPage, MessageToPage, PageRequest, ShownPage } from '../../webview/page-messages';
+import { parseCommandUri } from './command-link';
+import { createPageShell } from './page-shell';
 
-/** The bundle of `webview/page-main.ts`. */
-declare const CTX_PAGE_SCRIPT: string;
+/** How a diagram's code block looks in JSON. A text can't imitate it, because its quotes are escaped there. */
+const DIAGRAM_JSON = '"language":"mermaid"';
 
-export interface ReplyBoxEvent {
-  readonly page: LivePage;
-  readonly request: ReplyBoxRequest;
-}
-
-const requestEmitter = new vscode.EventEmitter<ReplyBoxEvent>();
-export const onReplyBoxRequest = requestEmitter.event;
-
-const openPages = new Set<LivePage>();
-
-/** Call this after showing the page. If it is open in several groups, the active one gets the focus. */
-export function focusReplyBox(uri: vscode.Uri): void {
-  const pages = [...openPages].filter((page) => page.uri.toString() === uri.toString());
-  (pages.find(({ panel }) => panel.active) ?? pages.at(-1))?.focusReplyBox();
-}
-
-interface PageOptions {
+interface PageOptions<Request> {
   /** The only commands that its links can run. */
   readonly commands: readonly string[];
+  /** If it throws, the page gets the error's message. */
+  readonly respond: (request: Request) => unknown;
   /** The folder of the script that draws diagrams, if the page can have any. */
   readonly dist?: vscode.Uri;
 }
 
-export class LivePage {
-  private body = '';
-  /** What VS Code shows whenever it loads the page, as it does on each return to its tab. */
-  private loadedBody = '';
+export class LivePage<Request extends PageRequest = PageRequest> {
+  /** How often the page has loaded. A response reaches only the load that has asked. */
+  loadCount = 0;
+  private page: ShownPage | undefined;
+  private json = '';
+  /** A page loads again whenever it becomes visible, and gets no messages until then. */
+  private isReady = false;
+  private hasDiagramScript = false;
   private needsFocus = false;
 
   constructor(
-    readonly uri: vscode.Uri,
     readonly panel: vscode.WebviewPanel,
-    private readonly options: PageOptions,
+    private readonly options: PageOptions<Request>,
   ) {
-    openPages.add(this);
     const listeners = vscode.Disposable.from(
-      panel.webview.onDidReceiveMessage((message: MessageFromPage) => this.receive(message)),
+      panel.webview.onDidReceiveMessage((message: MessageFromPage) =>
+        this.receive(message).catch((error: unknown) => showError(getErrorMessage(error))),
+      ),
       panel.onDidChangeViewState(() => {
-        if (!panel.visible) this.load();
+        if (!panel.visible && panel.options.retainContextWhenHidden !== true) this.isReady = false;
       }),
     );
     panel.onDidDispose(() => {
-      openPages.delete(this);
+      this.isReady = false;
+      // A draw that is still on its way must not load a closed webview.
+      this.hasDiagramScript = true;
       listeners.dispose();
     });
+    this.load(undefined);
   }
 
   get isVisible(): boolean {
-    return openPages.has(this) && this.panel.visible;
+    return this.isReady;
   }
 
-  show(body: string): void {
-    if (!openPages.has(this) || body === this.body) return;
-    this.body = body;
-    const lacksDiagramScript = hasDiagram(body) && !hasDiagram(this.loadedBody);
-    if (this.loadedBody === '' || !this.panel.visible || lacksDiagramScript) this.load();
-    else this.post({ kind: 'draw', html: body });
+  show(page: ShownPage): void {
+    const json = JSON.stringify(page);
+    if (json === this.json) return;
+    this.json = json;
+    this.page = page;
+    const { dist } = this.options;
+    if (dist !== undefined && !this.hasDiagramScript && json.includes(DIAGRAM_JSON)) this.load(dist);
+    else this.draw();
   }
 
-  respond(response: ReplyBoxResponse): void {
-    this.post(response);
-  }
-
+  /** Waits until the page has a reply box. */
   focusReplyBox(): void {
     this.needsFocus = true;
-    if (this.loadedBody !== '') this.post({ kind: 'focus' });
+    this.post({ kind: 'focus' });
   }
 
-  private post(message: MessageToPage): void {
-    if (this.isVisible) void this.panel.webview.postMessage(message);
+  post(message: MessageToPage): void {
+    if (this.isReady) void this.panel.webview.postMessage(message);
+  }
+
+  private draw(): void {
+    if (this.page !== undefined) this.post({ kind: 'draw', page: this.page });
+    if (this.needsFocus) this.post({ kind: 'focus' });
   }
 
   /** A page can load a file only if it has a diagram. */
-  private load(): void {
-    const { body, panel, options } = this;
-    if (body === this.loadedBody) return;
-    this.loadedBody = body;
-
-    const dist = hasDiagram(body) ? options.dist : undefined;
-    panel.webview.options = {
-      enableCommandUris: options.commands,
-      enableScripts: true,
-      enableForms: false,
-      localResourceRoots: dist === undefined ? [] : [dist],
-    };
-    const url = dist && panel.webview.asWebviewUri(vscode.Uri.joinPath(dist, 'diagrams.js')).toString();
-    panel.webview.html = toHtmlDocument(body, url === undefined ? CTX_PAGE_SCRIPT : { url, code: CTX_PAGE_SCRIPT });
+  private load(dist: vscode.Uri | undefined): void {
+    const { webview } = this.panel;
+    this.isReady = false;
+    this.hasDiagramScript = dist !== undefined;
+    webview.options = { enableScripts: true, enableForms: false, localResourceRoots: dist === undefined ? [] : [dist] };
+    webview.html = createPageShell(dist && webview.asWebviewUri(vscode.Uri.joinPath(dist, 'diagrams.js')).toString());
   }
 
-  private receive(message: MessageFromPage): void {
-    if (message.kind === 'focused') this.needsFocus = false;
-    else if (message.kind === 'ready') this.catchUp();
-    else requestEmitter.fire({ page: this, request: message });
-  }
-
-  /** Repeats what a page may have missed while it was loading. */
-  private catchUp(): void {
-    if (this.body !== this.loadedBody) this.post({ kind: 'draw', html: this.body });
-    if (this.needsFocus) this.post({ kind: 'focus' });
+  private async receive(message: MessageFromPage): Promise<void> {
+    switch (message.kind) {
+      case 'ready':
+        this.isReady = true;
+        this.loadCount++;
+        this.draw();
+        return;
+      case 'focused':
+        this.needsFocus = false;
+        return;
+      case 'follow': {
+        const { command, args } = parseCommandUri(message.href);
+        if (this.options.commands.includes(command)) await vscode.commands.executeCommand(command, ...args);
+        return;
+      }
+      case 'request':
+        try {
+          this.post({
+            kind: 'response',
+            id: message.id,
+            value: await this.options.respond(message.request as Request),
+          });
+        } catch (error) {
+          this.post({ kind: 'response', id: message.id, problem: getErrorMessage(error) });
+        }
+    }
   }
 }

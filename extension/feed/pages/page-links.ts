@@ -10,9 +10,8 @@ import { showInfo } from '../../common/vscode-helpers';
 import type { WorkspaceProjects } from '../../project/projects';
 import { type SelectedEntry, type SourceId, toSelectedEntry } from '../entries/entry-actions';
 import { findReader } from '../entries/entry-reader';
-import { CONVERSATION_COMMANDS } from './conversation-html';
+import { toCommandUri } from './command-link';
 import type { GuideAddress, SelectedGuide } from './guide-uri';
-import { toCommandUri } from './page-html';
 
 export const ACTION_COMMANDS = {
   open: 'ctxHub.feed.openLink',
@@ -27,7 +26,7 @@ export const ACTION_COMMANDS = {
   shareEntry: 'ctxHub.feed.shareEntry',
   finish: 'ctxHub.feed.finishTask',
   answer: 'ctxHub.feed.answer',
-  ...CONVERSATION_COMMANDS,
+  reply: 'ctxHub.feed.reply',
 } as const;
 
 export const ACTION_TITLES = {

@@ -21,10 +21,13 @@ export const onDidChangePlace = changeEmitter.event;
 export const getPlace = (uri: vscode.Uri): RequestedPlace | undefined => places.get(uri.toString());
 
 /** Call this before opening the page. Without a place, an open page stays where it is. */
-export function setPlace(uri: vscode.Uri, { line, heading, showsAllNotes, noteSequence }: ConversationPlace): void {
+export function setPlace(
+  uri: vscode.Uri,
+  { line, heading, showsAllNotes, noteSequence, askedName }: ConversationPlace,
+): void {
   const key = uri.toString();
-  if (line !== undefined || heading !== undefined || showsAllNotes === true || noteSequence !== undefined)
-    places.set(key, { line, heading, showsAllNotes, noteSequence, request: randomUUID() });
+  const place = { line, heading, showsAllNotes, noteSequence, askedName };
+  if (Object.values(place).some((value) => value !== undefined)) places.set(key, { ...place, request: randomUUID() });
   else if (!places.delete(key)) return;
   changeEmitter.fire(key);
 }

@@ -4,6 +4,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
+import type { CardData } from '../../../core/reading/page/page-data';
 import type { ForYouRow } from '../feed-view';
 
 /** How many cards are added at a time. Each one has to be rendered before the page appears. */
@@ -12,7 +13,7 @@ export const FOR_YOU_PAGE_SIZE = 20;
 interface ForYouCard {
   readonly key: string;
   readonly row: ForYouRow;
-  readonly html: string;
+  readonly card: CardData;
   readonly isUnread: boolean;
 }
 
@@ -40,7 +41,7 @@ export class ForYouList {
   restCount = 0;
   private limit = FOR_YOU_PAGE_SIZE;
 
-  constructor(private readonly render: (row: ForYouRow) => Promise<string>) {}
+  constructor(private readonly render: (row: ForYouRow) => Promise<CardData>) {}
 
   /** @param rendersAll renders the cards whose rows haven't changed too, because a row lacks its entry's notes */
   async update(rows: readonly ForYouRow[], rendersAll: boolean): Promise<void> {
@@ -48,7 +49,7 @@ export class ForYouList {
       const key = getKey(row);
       const existing = this.find(key);
       if (!rendersAll && existing !== undefined && isDeepStrictEqual(existing.row, row)) return existing;
-      return { key, row, html: await this.render(row), isUnread: row.kind === 'entry' && row.unread };
+      return { key, row, card: await this.render(row), isUnread: row.kind === 'entry' && row.unread };
     };
     this.cards = await Promise.all(rows.slice(0, this.limit).map(toCard));
     this.restCount = rows.length - this.cards.length;

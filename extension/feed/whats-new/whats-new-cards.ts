@@ -1,5 +1,5 @@
 /**
- * Renders the cards of the What's New page, and runs their actions, which are those of their rows in the feed.
+ * Lays out the cards of the What's New page, and runs their actions, which are those of their rows in the feed.
  *
  * - A "row" is an item in the feed's tree view. A "stub" identifies an entry whose text and row aren't loaded yet.
  * - A `source` identifies the workspace project through whose connection an entry was received.
@@ -9,23 +9,19 @@
 
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../../core/base/errors';
-import { describeFlagAnswer } from '../../../core/client/catalog/user-feed';
 import { getKindInfo } from '../../../core/model/entry/entry-kind';
-import { formatNoteText, type Note } from '../../../core/model/entry/notes';
-import { toPlainTitle } from '../../../core/model/entry/untrusted-text';
-import { escapeHtml } from '../../../core/reading/page/print-html';
+import type { Note } from '../../../core/model/entry/notes';
+import { escapeLine, toPlainTitle } from '../../../core/model/entry/untrusted-text';
+import { buildRemark } from '../../../core/reading/page/build-note';
+import type { CardButton, CardData } from '../../../core/reading/page/page-data';
 import { pickStep } from '../../common/pick-step';
 import { showInfo } from '../../common/vscode-helpers';
 import type { WorkspaceProjects } from '../../project/projects';
 import { MISSING_ENTRY_MESSAGE } from '../entries/entry-uri';
 import type { FeedView, ForYouRow } from '../feed-view';
 import type { Concern, EntryStub, EntryRow } from '../model/feed-rows';
-import { CONVERSATION_COMMANDS, renderUnreadReplies } from '../pages/conversation-html';
-import type { Highlighter } from '../pages/entry-page-html';
-import { renderListedEntry } from '../pages/entry-renderer';
-import { textToHtml } from '../pages/page-html';
+import { layOutCard } from '../pages/entry-renderer';
 import { buildActionHref } from '../pages/page-links';
-import { formatDay } from '../pages/page-sections';
 import { getEntryContextValue } from '../rows/entry-item';
 import { describeUnshared } from '../rows/needs-you-items';
 import type { RowAction, RowActions } from '../rows/row-actions';
@@ -40,11 +36,11 @@ export interface CardServices {
 /** A row for the user's own unfinished or unshared work, as opposed to an entry that was received from the hub. */
 type LocalRow = Exclude<ForYouRow, EntryRow>;
 
-const REPLY_COMMAND = CONVERSATION_COMMANDS.reply;
+const REPLY_COMMAND = 'ctxHub.feed.reply';
 const DONE_COMMAND = 'ctxHub.feed.markDone';
 const FLAG_COMMAND = 'ctxHub.feed.flag';
 const ANSWER_COMMAND = 'ctxHub.feed.answer';
-const PROMPT_COMMANDS = new Set([CONVERSATION_COMMANDS.erase, FLAG_COMMAND, ANSWER_COMMAND, 'ctxHub.feed.remove']);
+const PROMPT_COMMANDS = new Set(['ctxHub.feed.eraseNote', FLAG_COMMAND, ANSWER_COMMAND, 'ctxHub.feed.remove']);
 const MARK_READ_COMMAND = 'ctxHub.feed.markRead';
 
 /** The page's script presses a card's button when the user presses its key. */
@@ -63,44 +59,34 @@ const REASONS: Readonly<Record<Concern['kind'], string>> = {
   proposal: 'Proposal',
 };
 
-/** The Mark as Read button. The page handles it instead of running the row's command, so that it can offer Undo. */
-const MARK_READ_BUTTON =
-  '<button type="button" class="quiet mark" data-action="markEntryRead" aria-keyshortcuts="m">Mark as Read</button>';
-const MENU_BUTTON =
-  '<button type="button" class="quiet" data-action="showMenu" aria-keyshortcuts="." aria-label="More Actions…" title="More Actions…">⋯</button>';
+/** How many notes a card shows. Its page has the others. */
+const MAX_CARD_NOTES = 5;
 
-function renderButton({ command, title }: RowAction, className: string): string {
-  const key = SHORTCUTS[command] === undefined ? '' : ` aria-keyshortcuts="${SHORTCUTS[command]}"`;
-  return `<button type="button" class="${className}" data-action="run" data-command="${command}"${key}>${escapeHtml(title)}</button>`;
-}
+/** The page handles this instead of running the row's command, so that it can offer Undo. */
+const MARK_READ_BUTTON = { title: 'Mark as Read', action: 'markEntryRead', shortcut: 'm', needsUnread: true };
+const MENU_BUTTON = { title: '⋯', label: 'More Actions…', action: 'showMenu', shortcut: '.' };
 
-function renderSteps(steps: readonly RowAction[]): string {
-  const buttons = steps.map((step, index) => renderButton(step, index === 0 ? 'primary' : 'secondary'));
-  return buttons.length === 0 ? '' : `<div class="steps">${buttons.join('')}</div>`;
-}
+const toButton = ({ command, title }: RowAction): CardButton => ({
+  title,
+  action: command,
+  shortcut: SHORTCUTS[command],
+});
 
-const renderReason = (kind: string, text: string): string => `<p class="reason ${kind}">${textToHtml(text)}</p>`;
-
-function renderAnswer(concern: Concern | undefined): string | undefined {
-  if (concern?.kind !== 'answer') return undefined;
-  const { answer } = concern;
-  const text = answer.note === '' ? '' : `<br>${escapeHtml(formatNoteText(answer.note))}`;
-  const sentence = textToHtml(describeFlagAnswer(answer).replace(/\.$/, ''));
-  return `<div class="note answer"><p><strong>${sentence}</strong> · ${formatDay(answer.at)}${text}</p></div>`;
-}
-
-/** Lists a card's unread replies and the notes that mention the user, oldest first. */
-function listCardNotes({ replies = [], mentions = [] }: EntryRow): Note[] {
+/** Lists the notes that mention the user, the unread replies and an answer to their flag, oldest first. */
+function listCardNotes({ replies = [], mentions = [], concern }: EntryRow): Note[] {
   const notes = [...replies, ...mentions.map(({ note }) => note).filter((note) => note !== undefined)];
+  if (concern?.kind === 'answer')
+    notes.push({ ...concern.answer, kind: 'unflagged', text: concern.answer.note, isOpen: false });
   return [...new Map(notes.map((note) => [note.sequence, note])).values()].sort((a, b) => a.sequence - b.sequence);
 }
 
-/** Renders a card for an entry that couldn't be rendered, so that the other cards still appear. */
-function renderFailure(row: EntryRow, error: unknown): string {
-  const href = escapeHtml(buildActionHref('open', row));
-  const message = `Couldn't show the entry. ${textToHtml(getErrorMessage(error))}`;
-  return `<h3 class="title"><a class="open" href="${href}">${textToHtml(row.entry.title)}</a></h3><p class="muted">${message}</p>`;
-}
+/** Stands in for an entry that couldn't be laid out, so that the other cards still appear. */
+const describeFailure = (row: EntryRow, error: unknown): Omit<CardData, 'tools'> => ({
+  href: buildActionHref('open', row),
+  title: escapeLine(row.entry.title),
+  facts: [escapeLine(`Couldn't show the entry. ${getErrorMessage(error)}`)],
+  notices: [],
+});
 
 function describeLocalRow(row: LocalRow): {
   readonly reason: string;
@@ -123,16 +109,13 @@ function describeLocalRow(row: LocalRow): {
 const listSequences = (entries: readonly EntryStub[]): number[] => entries.map(({ entry }) => entry.sequence);
 
 export class WhatsNewCards implements WhatsNewSource {
-  constructor(
-    private readonly services: CardServices,
-    private readonly highlight: Highlighter,
-  ) {}
+  constructor(private readonly services: CardServices) {}
 
   listUnread(): readonly EntryStub[] {
     return this.services.view.model.listOtherUnread();
   }
 
-  async render(entries: readonly EntryStub[]): Promise<ReadonlyMap<string, string>> {
+  async render(entries: readonly EntryStub[]): Promise<ReadonlyMap<string, CardData>> {
     const rows = await this.loadRows(entries);
     const cards = [...rows].map(async ([key, row]) => [key, await this.renderRow(row)] as const);
     return new Map(await Promise.all(cards));
@@ -161,34 +144,31 @@ export class WhatsNewCards implements WhatsNewSource {
     return rows;
   }
 
-  async renderRow(row: ForYouRow): Promise<string> {
-    if (row.kind !== 'entry') return this.renderLocalRow(row);
-    const { concern } = row;
-    const text = await this.renderEntry(row).catch((error: unknown) => renderFailure(row, error));
+  async renderRow(row: ForYouRow): Promise<CardData> {
+    if (row.kind !== 'entry') return this.layOutLocalRow(row);
+    const { concern, entry } = row;
+    const card = await this.layOutEntry(row).catch((error: unknown) => describeFailure(row, error));
     const menu = this.listMenu(row);
-    const renderTool = (command: string): string => {
-      const action = menu.find((offered) => offered.command === command);
-      return action === undefined ? '' : renderButton(action, 'quiet');
-    };
-    const doneButton = row.mentions && renderButton({ command: DONE_COMMAND, title: 'Done' }, 'quiet');
-    const buttons = [
-      renderTool(REPLY_COMMAND),
-      doneButton ?? '',
-      MARK_READ_BUTTON,
-      renderTool(FLAG_COMMAND),
-      MENU_BUTTON,
-    ];
-    const tools = `<div class="tools">${buttons.join('')}</div>`;
-    const isAccepted = row.entry.news?.isAcceptance === true && row.entry.stage === 'current';
-    if (concern === undefined) return (isAccepted ? renderReason('accepted', 'Accepted') : '') + text + tools;
+    const findTool = (command: string): CardButton[] =>
+      menu.filter((offered) => offered.command === command).map(toButton);
+    const tools = findTool(REPLY_COMMAND);
+    if (row.mentions !== undefined) tools.push(toButton({ command: DONE_COMMAND, title: 'Done' }));
+    tools.push(MARK_READ_BUTTON, ...findTool(FLAG_COMMAND), MENU_BUTTON);
+
+    const isAccepted = entry.news?.isAcceptance === true && entry.stage === 'current';
+    if (concern === undefined)
+      return { ...card, tools, reason: isAccepted ? { kind: 'accepted', text: 'Accepted' } : undefined };
 
     const notes = listCardNotes(row);
-    const replies = notes.length === 0 ? '' : renderUnreadReplies(notes);
-    const hasSteps = concern.kind === 'flag' || concern.kind === 'proposal';
-    const steps = hasSteps
-      ? this.listSteps(row).filter(({ command }) => ![REPLY_COMMAND, DONE_COMMAND].includes(command))
-      : [];
-    return renderReason(concern.kind, REASONS[concern.kind]) + text + replies + renderSteps(steps) + tools;
+    const steps = concern.kind === 'flag' || concern.kind === 'proposal' ? this.listSteps(row) : [];
+    return {
+      ...card,
+      reason: { kind: concern.kind, text: REASONS[concern.kind] },
+      remarks: notes.slice(-MAX_CARD_NOTES).map((note) => buildRemark(note)),
+      omittedRemarks: Math.max(0, notes.length - MAX_CARD_NOTES),
+      steps: steps.filter(({ command }) => ![REPLY_COMMAND, DONE_COMMAND].includes(command)).map(toButton),
+      tools,
+    };
   }
 
   /** Does what a click on the row does. */
@@ -218,41 +198,37 @@ export class WhatsNewCards implements WhatsNewSource {
     await pickStep(items, options, ({ command }) => vscode.commands.executeCommand(command, row));
   }
 
-  private async renderEntry({ source, entry, concern, namesProject, mentions }: EntryRow): Promise<string> {
+  private async layOutEntry({
+    source,
+    entry,
+    concern,
+    namesProject,
+    mentions,
+  }: EntryRow): Promise<Omit<CardData, 'tools'>> {
     const { projects, view } = this.services;
     const project = projects.byId(source);
-    if (project === undefined) return '';
-    const { mark: readMark } = view.model.getQuery(source);
-    return renderListedEntry(project, entry, {
-      highlight: this.highlight,
+    if (project === undefined) throw new Error('Its project has left this window.');
+    return layOutCard(project, entry, {
       // With the read mark, the card shows what has changed since the user read the entry. A flag or a reply is about
       // the whole text, and the last edit would only distract from it.
-      mark: concern?.kind === 'flag' || concern?.kind === 'reply' ? undefined : readMark,
+      mark: concern?.kind === 'flag' || concern?.kind === 'reply' ? undefined : view.model.getQuery(source).mark,
       omitsProject: concern === undefined && namesProject !== true,
-      note: renderAnswer(concern),
       mentioned: mentions?.find(({ note }) => note === undefined),
     });
   }
 
-  private renderLocalRow(row: LocalRow): string {
+  private layOutLocalRow(row: LocalRow): CardData {
     const { reason, details } = describeLocalRow(row);
     const { label } = this.services.view.getTreeItem(row);
-    const title = textToHtml(typeof label === 'string' ? label : '');
-    const byline = textToHtml(details.filter((detail) => detail !== undefined).join(' · '));
-
-    const steps = this.listSteps(row);
-    const stepButtons =
-      row.kind === 'document'
-        ? '<div class="steps"><button type="button" class="primary" data-action="open">Continue Writing</button></div>'
-        : renderSteps(steps);
-
-    return [
-      renderReason('own', reason),
-      `<h3 class="title"><button type="button" class="open" data-action="open">${title}</button></h3>`,
-      `<p class="byline muted">${byline}</p>`,
-      stepButtons,
-      row.kind === 'summary' ? '' : `<div class="tools">${MENU_BUTTON}</div>`,
-    ].join('');
+    return {
+      reason: { kind: 'own', text: escapeLine(reason) },
+      title: escapeLine(typeof label === 'string' ? label : ''),
+      facts: details.filter((detail) => detail !== undefined).map(escapeLine),
+      notices: [],
+      steps:
+        row.kind === 'document' ? [{ title: 'Continue Writing', action: 'open' }] : this.listSteps(row).map(toButton),
+      tools: row.kind === 'summary' ? [] : [MENU_BUTTON],
+    };
   }
 
   private getContextValue(row: ForYouRow): string {

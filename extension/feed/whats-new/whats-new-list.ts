@@ -4,6 +4,7 @@
  */
 
 import { getFeedSequence } from '../../../core/model/entry/read-mark';
+import type { CardData } from '../../../core/reading/page/page-data';
 import type { SourceId } from '../entries/entry-actions';
 import type { EntryStub } from '../model/feed-rows';
 
@@ -22,15 +23,15 @@ export interface WhatsNewState {
 export interface WhatsNewSource {
   /** The entries that are unread now, newest first. */
   listUnread(): readonly EntryStub[];
-  /** @returns each entry's HTML by its key, except for an entry that was removed or has a newer version */
-  render(entries: readonly EntryStub[]): Promise<ReadonlyMap<string, string>>;
+  /** @returns each entry's card by its key, except for an entry that was removed or has a newer version */
+  render(entries: readonly EntryStub[]): Promise<ReadonlyMap<string, CardData>>;
   /** @returns the entries that were retracted or hidden, or have moved to "For you" */
   listRemoved(entries: readonly EntryStub[]): Promise<readonly EntryStub[]>;
 }
 
 export interface WhatsNewSection {
   readonly project: string;
-  readonly entries: readonly { readonly key: string; readonly html: string; readonly isUnread: boolean }[];
+  readonly entries: readonly { readonly key: string; readonly card: CardData; readonly isUnread: boolean }[];
   /** Includes the entries that aren't loaded. */
   readonly unreadCount: number;
   /** The unread entries that aren't loaded. */
@@ -67,7 +68,7 @@ export class WhatsNewList {
   readonly lastSequences: ReadonlyMap<SourceId, number>;
   private readonly entriesByProject: ReadonlyMap<string, readonly EntryStub[]>;
   private readonly listedKeys: ReadonlySet<string>;
-  private readonly htmlByKey = new Map<string, string>();
+  private readonly cardsByKey = new Map<string, CardData>();
   /** The projects that the user has marked as read here. They keep their headings. */
   private readonly clearedProjects = new Set<string>();
 
@@ -107,8 +108,8 @@ export class WhatsNewList {
     const sections = [...this.entriesByProject].map(([project, listed]): WhatsNewSection => {
       const entries: WhatsNewSection['entries'][number][] = [];
       for (const { key } of listed) {
-        const html = this.htmlByKey.get(key);
-        if (html !== undefined) entries.push({ key, html, isUnread: unreadKeys.has(key) });
+        const card = this.cardsByKey.get(key);
+        if (card !== undefined) entries.push({ key, card, isUnread: unreadKeys.has(key) });
       }
 
       const unreadCount = listed.filter(({ key }) => unreadKeys.has(key)).length;
@@ -130,7 +131,7 @@ export class WhatsNewList {
   async loadMore(project: string): Promise<void> {
     const unreadKeys = new Set(this.listUnread().map(({ key }) => key));
     const listed = this.entriesByProject.get(project) ?? [];
-    const rest = listed.filter(({ key }) => unreadKeys.has(key) && !this.htmlByKey.has(key));
+    const rest = listed.filter(({ key }) => unreadKeys.has(key) && !this.cardsByKey.has(key));
     await this.load(rest.slice(0, WHATS_NEW_PAGE_SIZE));
   }
 
@@ -145,12 +146,12 @@ export class WhatsNewList {
   clear(project?: string): () => Promise<void> {
     if (project !== undefined) this.clearedProjects.add(project);
     const cleared = this.listShown().filter(({ entry }) => project === undefined || entry.origin === project);
-    for (const { key } of cleared) this.htmlByKey.delete(key);
+    for (const { key } of cleared) this.cardsByKey.delete(key);
     return () => this.load(cleared);
   }
 
   async dropRemoved(): Promise<void> {
-    for (const { key } of await this.source.listRemoved(this.listShown())) this.htmlByKey.delete(key);
+    for (const { key } of await this.source.listRemoved(this.listShown())) this.cardsByKey.delete(key);
   }
 
   /** Renders the entries again, because one may have been flagged, or may quote the title of a retracted entry. */
@@ -163,10 +164,10 @@ export class WhatsNewList {
   }
 
   private listShown(): EntryStub[] {
-    return [...this.entriesByProject.values()].flat().filter(({ key }) => this.htmlByKey.has(key));
+    return [...this.entriesByProject.values()].flat().filter(({ key }) => this.cardsByKey.has(key));
   }
 
   private async load(entries: readonly EntryStub[]): Promise<void> {
-    for (const [key, html] of await this.source.render(entries)) this.htmlByKey.set(key, html);
+    for (const [key, card] of await this.source.render(entries)) this.cardsByKey.set(key, card);
   }
 }

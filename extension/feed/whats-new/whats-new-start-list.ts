@@ -1,5 +1,6 @@
 /** The cards of a new user's starting point on the What's New page. See `whats-new-start.ts`. */
 
+import type { CardData } from '../../../core/reading/page/page-data';
 import type { WorkspaceProjects } from '../../project/projects';
 import type { FeedModel } from '../model/feed-model';
 import type { EntryRow } from '../model/feed-rows';
@@ -8,7 +9,7 @@ import { dismissStart, loadStartSections, type StartSection } from './whats-new-
 interface StartCard {
   readonly key: string;
   readonly row: EntryRow;
-  readonly html: string;
+  readonly card: CardData;
 }
 
 export interface StartCards extends Omit<StartSection, 'entries'> {
@@ -21,7 +22,7 @@ export class StartList {
   constructor(
     private readonly projects: WorkspaceProjects,
     private readonly model: FeedModel,
-    private readonly render: (row: EntryRow) => Promise<string>,
+    private readonly render: (row: EntryRow) => Promise<CardData>,
   ) {}
 
   /** Leaves out the entries that are under "For you", and those of hidden projects. */
@@ -41,7 +42,7 @@ export class StartList {
       for (const { entries, ...section } of await loadStartSections(reader.openCatalog())) {
         const namesProject = section.project === undefined;
         const rows = entries.map((entry) => ({ ...this.model.toEntryRow(reader.id, entry), namesProject }));
-        const cards = rows.map(async (row) => ({ key: `start ${row.key}`, row, html: await this.render(row) }));
+        const cards = rows.map(async (row) => ({ key: `start ${row.key}`, row, card: await this.render(row) }));
         // Several folders of a window can have the same section.
         sectionsByName.set(`${section.title} ${section.project}`, { ...section, cards: await Promise.all(cards) });
       }

@@ -5,39 +5,21 @@ import { getErrorMessage } from '../../../core/base/errors';
 import { SerialQueue } from '../../../core/base/serial-queue';
 import { coalesce } from '../../common/coalesce';
 import { showError } from '../../common/vscode-helpers';
+import type { InboxRequest } from '../../webview/page-messages';
 import type { FeedController } from '../feed-controller';
 import type { ForYouRow } from '../feed-view';
 import type { FeedModel } from '../model/feed-model';
-import { highlightCode } from '../pages/highlight-code';
-import { toHtmlDocument } from '../pages/page-html';
+import { LivePage } from '../pages/live-page';
 import { PAGE_COMMANDS } from '../pages/page-links';
 import { ForYouList } from './for-you-list';
 import { type CardServices, WhatsNewCards } from './whats-new-cards';
-import { layOutWhatsNew, type WhatsNewAction } from './whats-new-html';
+import { layOutWhatsNew } from './whats-new-layout';
 import { WhatsNewList, type WhatsNewState } from './whats-new-list';
-import { WHATS_NEW_SCRIPT } from './whats-new-script';
 import { StartList } from './whats-new-start-list';
-import { WHATS_NEW_STYLE } from './whats-new-style';
 
 const VIEW_TYPE = 'ctxHub.whatsNew';
 
-const WEBVIEW_OPTIONS: vscode.WebviewOptions = {
-  enableScripts: true,
-  enableForms: false,
-  enableCommandUris: [...PAGE_COMMANDS, 'ctxHub.feed.focus', 'ctxHub.projects.focus'],
-  localResourceRoots: [],
-};
-
-/** The actions that may wait for the user. They run outside the queue, so the page keeps updating in the meantime. */
-type CardAction = 'open' | 'run' | 'showMenu';
-
-interface PageMessage {
-  readonly action: WhatsNewAction | CardAction | 'ready' | 'drawn';
-  readonly command?: string;
-  readonly project?: string;
-  /** The key of the block that has the button. */
-  readonly key?: string;
-}
+const COMMANDS = [...PAGE_COMMANDS, 'ctxHub.feed.focus', 'ctxHub.projects.focus'];
 
 interface PageServices extends CardServices {
   readonly feed: FeedController;
@@ -48,18 +30,12 @@ interface PageServices extends CardServices {
 class WhatsNewPage {
   private readonly queue = new SerialQueue();
   private list: WhatsNewList | undefined;
-  private isNewList = false;
-  private isReady = false;
   private needsRendering = false;
-  /** A code block that is shown without colors, because the highlighter hasn't started. */
-  private plainFence: string | undefined;
-  private canHighlight = false;
+  private readonly page: LivePage<InboxRequest>;
   private readonly model: FeedModel;
   private readonly cards: WhatsNewCards;
   private readonly forYou: ForYouList;
   private readonly start: StartList;
-  private readonly renderAgain: () => void;
-  private shownBlocks = '';
   /** Reverses the last time that the user marked entries as read here. */
   private undo: (() => Promise<unknown>) | undefined;
 
@@ -75,19 +51,12 @@ class WhatsNewPage {
     );
 
     this.model = view.model;
-    this.cards = new WhatsNewCards(services, (fence) => this.highlight(fence));
+    this.cards = new WhatsNewCards(services);
     this.forYou = new ForYouList((row) => this.cards.renderRow(row));
     this.start = new StartList(projects, this.model, (row) => this.cards.renderRow(row));
-    this.renderAgain = () => {
-      this.needsRendering = true;
-      updates.request();
-    };
+    this.page = new LivePage(panel, { commands: COMMANDS, respond: (request) => this.respond(request) });
 
     const listeners = vscode.Disposable.from(
-      panel.webview.onDidReceiveMessage((message: PageMessage) => this.receive(message)),
-      panel.onDidChangeViewState(() => {
-        if (!panel.visible) this.isReady = false;
-      }),
       feed.onDidChange(updates.request),
       view.onDidDraw(updates.request),
       // A retraction doesn't wait for the feed to load.
@@ -95,18 +64,16 @@ class WhatsNewPage {
         // The page's entries and positions were those of a project that has left the window.
         if (event.kind === 'gone') void this.run(() => this.open(this.list?.project));
         const mayChangeNotes = event.kind === 'loaded' || (event.kind === 'marked' && event.marks.length > 0);
-        if (mayChangeNotes) this.renderAgain();
+        this.needsRendering ||= mayChangeNotes;
+        if (mayChangeNotes) updates.request();
       }),
     );
     panel.onDidDispose(() => {
-      this.isReady = false;
       updates.close();
       listeners.dispose();
     });
 
     panel.iconPath = vscode.Uri.joinPath(services.extensionUri, 'media', 'icon.png');
-    panel.webview.options = WEBVIEW_OPTIONS;
-    panel.webview.html = toHtmlDocument('<main class="whats-new"></main>', WHATS_NEW_SCRIPT, WHATS_NEW_STYLE);
   }
 
   /**
@@ -135,47 +102,22 @@ class WhatsNewPage {
       lastSequences: [...this.model.lastSequences],
     });
     await this.start.load();
-    this.isNewList = true;
     this.undo = undefined;
   }
 
-  /** The highlighter is another extension, which is slow to start. So code gets its colors after the page has appeared. */
-  private highlight(fence: string): PromiseLike<string | undefined> {
-    if (this.canHighlight) return highlightCode(fence);
-    this.plainFence = fence;
-    return Promise.resolve(undefined);
-  }
-
-  private async startHighlighter(): Promise<void> {
-    const { plainFence } = this;
-    if (plainFence === undefined) return;
-    this.plainFence = undefined;
-    await highlightCode(plainFence);
-    this.canHighlight = true;
-    this.renderAgain();
-  }
-
-  private receive({ action, ...target }: PageMessage): void {
-    if (action === 'drawn') return void this.startHighlighter();
-    if (action === 'ready') {
-      // A page loads again whenever it becomes visible.
-      this.isReady = true;
-      this.shownBlocks = '';
-      return this.draw();
-    }
-    if (action === 'open' || action === 'run' || action === 'showMenu') {
-      this.runCardAction(action, target).catch((error: unknown) => showError(getErrorMessage(error)));
-      return;
-    }
+  private async respond({ action, key }: InboxRequest): Promise<void> {
     // Use the list that the user saw when they clicked, even if an earlier click is about to replace it.
     const { list } = this;
-    if (list !== undefined) void this.run(() => this.perform(action, list, target), true);
+    const work = list && this.findWork(action, list, key);
+    if (work !== undefined) return this.run(work);
+    // A card's action may wait for the user, so it runs outside the queue, and the page keeps updating.
+    this.runCardAction(action, key).catch((error: unknown) => showError(getErrorMessage(error)));
   }
 
-  private async runCardAction(action: CardAction, { key = '', command }: Omit<PageMessage, 'action'>): Promise<void> {
+  private async runCardAction(action: string, key: string): Promise<void> {
     const row = await this.findRow(key);
     if (action === 'showMenu') await this.cards.showMenu(row);
-    else if (action === 'run') await this.cards.run(row, command);
+    else if (action !== 'open') await this.cards.run(row, action);
     else if (row !== undefined) await this.cards.open(row);
   }
 
@@ -199,48 +141,36 @@ class WhatsNewPage {
     }
   }
 
-  private async perform(
-    action: WhatsNewAction,
-    list: WhatsNewList,
-    target: Omit<PageMessage, 'action'>,
-  ): Promise<unknown> {
+  /**
+   * Finds what one of the page's own buttons does.
+   * @param key that of the button's card, or its group's project
+   */
+  private findWork(action: string, list: WhatsNewList, key: string): (() => unknown) | undefined {
     const { feed } = this.services;
-    const { project = '', key = '' } = target;
-    switch (action) {
-      case 'markAllRead':
-        return this.markWithUndo(
-          () => feed.markAllRead(list.lastSequences).then(() => this.markForYouRead()),
-          () => list.clear(),
-        );
-      case 'markProjectRead': {
-        const markAsRead = async (): Promise<void> => {
-          await feed.markProjectRead(project, list.lastSequences);
-          if (list.project !== undefined) await this.markForYouRead();
-        };
-        return this.markWithUndo(markAsRead, () => list.clear(project));
-      }
-      case 'markEntryRead': {
-        const found = list.findEntry(key) ?? this.forYou.find(key)?.row;
-        if (found === undefined || !('entry' in found)) return undefined;
-        return this.markWithUndo(() => feed.markRead(found.entry));
-      }
-      case 'dismissStart':
-        return this.start.dismiss();
-      case 'loadMoreForYou':
-        this.forYou.addPage();
-        return undefined;
-      case 'undo': {
+    const project = list.project ?? key;
+    const markProjectRead = async (): Promise<void> => {
+      await feed.markProjectRead(project, list.lastSequences);
+      if (list.project !== undefined) await this.markForYouRead();
+    };
+    const markAllRead = (): Promise<void> => feed.markAllRead(list.lastSequences).then(() => this.markForYouRead());
+    const found = list.findEntry(key) ?? this.forYou.find(key)?.row;
+
+    const works: Readonly<Partial<Record<string, () => unknown>>> = {
+      markAllRead: () => this.markWithUndo(markAllRead, () => list.clear()),
+      markProjectRead: () => this.markWithUndo(markProjectRead, () => list.clear(project)),
+      markEntryRead: () => found && 'entry' in found && this.markWithUndo(() => feed.markRead(found.entry)),
+      dismissStart: () => this.start.dismiss(),
+      loadMoreForYou: () => this.forYou.addPage(),
+      loadMore: () => list.loadMore(project),
+      showNew: () => this.open(list.project),
+      showAll: () => this.open(undefined),
+      undo: () => {
         const { undo } = this;
         this.undo = undefined;
         return undo?.();
-      }
-      case 'loadMore':
-        return list.loadMore(project);
-      case 'showNew':
-        return this.open(list.project);
-      case 'showAll':
-        return this.open(undefined);
-    }
+      },
+    };
+    return works[action];
   }
 
   /** @param clear takes the marked entries off the page, and returns a function that puts them back */
@@ -261,13 +191,13 @@ class WhatsNewPage {
   }
 
   /** Does what the user has asked for, and reports a failure. */
-  private run(work: () => Promise<unknown>, isFromButton = false): Promise<void> {
+  private run(work: () => unknown): Promise<void> {
     const { log } = this.services;
     return this.queue
       .run(async () => {
         await work();
         await this.forYou.update(this.listForYou(), false);
-        this.draw(isFromButton);
+        this.draw();
       })
       .catch((error: unknown) => {
         log.error(`What's New: ${getErrorMessage(error)}`);
@@ -288,26 +218,17 @@ class WhatsNewPage {
     this.draw();
   }
 
-  /** @param isFromButton whether one of the page's buttons has caused the change, so that the focus has to move on */
-  private draw(isFromButton = false): void {
-    const { list, isNewList } = this;
-    if (list === undefined || !this.isReady) return;
-
-    const { model } = this;
-    const { cards, restCount } = this.forYou;
-    const blocks = layOutWhatsNew(list.describe(), {
-      forYou: { cards, restCount },
+  private draw(): void {
+    const { list, model } = this;
+    if (list === undefined) return;
+    const page = layOutWhatsNew(list.describe(), {
+      forYou: this.forYou,
       start: list.project === undefined ? this.start.sections : [],
       notice: this.services.feed.notice,
       hiddenProjects: model.filter.hidden,
       canUndo: this.undo !== undefined,
     });
-
-    const text = JSON.stringify(blocks);
-    if (text === this.shownBlocks && !isNewList && !isFromButton) return;
-    this.shownBlocks = text;
-    this.isNewList = false;
-    void this.panel.webview.postMessage({ blocks, state: list.state, isNewList, isFromButton });
+    this.page.show({ ...page, state: list.state, listKey: JSON.stringify([list.project, ...list.lastSequences]) });
   }
 }
 

@@ -5,7 +5,6 @@ import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { gzipSync, gzip } from 'node:zlib';
-import { escapeHtml } from '../../../core/reading/page/print-html';
 import { allowOnly, rejectRequest, type Reply, sendText } from '../common/http-responses';
 import { isFromBrowser } from './guard-page';
 
@@ -115,6 +114,9 @@ interface Message {
   readonly text: string;
   readonly link: { readonly href: string; readonly label: string };
 }
+
+const escapeHtml = (text: string): string =>
+  text.replaceAll(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
 
 /** Sends a page that has the web UI's styles and icon, but no script. */
 export function sendMessagePage(response: ServerResponse, status: number, { title, text, link }: Message): void {

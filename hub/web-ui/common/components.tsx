@@ -81,12 +81,6 @@ export function Link({ href, current, label, ...props }: RenderableProps<LinkPro
   return <a {...props} href={href} aria-label={label} onClick={onClick} aria-current={current === true || undefined} />;
 }
 
-export const TitleLink = ({ entry }: { readonly entry: Pick<EntryLink, 'sequence' | 'title'> }): JSX.Element => (
-  <Link href={entryHref(entry.sequence)}>
-    <bdi>{entry.title}</bdi>
-  </Link>
-);
-
 export interface EntryBriefProps<E extends EntryLink> {
   readonly entries: readonly E[];
   readonly renderDetails: (entry: E) => ComponentChildren;

@@ -3,7 +3,7 @@
 import { signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
-import { buildGuideLink, formatGuideLink, toGuidePage } from '../../../core/documents/guides/guide-link';
+import { buildGuideLink, formatGuideLink } from '../../../core/documents/guides/guide-link';
 import { formatEntryLink, type LinkedHub } from '../../../core/model/protocol/entry-link';
 import * as state from '../state/state';
 import { Icon } from './components';
@@ -86,9 +86,7 @@ function copyPlace(buttonId: string, heading: string | undefined): void {
 export const copyLink = (): void => copyPlace('link', state.openSection.peek());
 
 function chooseSection(section: string): void {
-  const guide = state.guideResponse.peek()?.guide;
-  const page = guide ? toGuidePage(guide) : state.entryPage(state.selectedEntry.peek()?.sequence ?? 0);
-  if (section !== state.openSection.peek()) state.navigate(sectionHref(page, section));
+  if (section !== state.openSection.peek()) state.navigate(sectionHref(state.openPagePath.peek(), section));
   copyPlace(`#${section}`, section);
 }
 

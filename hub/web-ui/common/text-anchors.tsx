@@ -6,9 +6,10 @@
 import type { JSX, RenderableProps } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { SECTION_PARAM } from '../../../core/model/protocol/entry-link';
+import { findMarked, reveal } from '../../../core/reading/components/reveal';
 import { toAnchorId } from '../../../core/reading/page/tree';
 import { isReturning } from '../state/place';
-import { isPageOpen, navigate, openSection, pageHref } from '../state/state';
+import { isPageOpen, navigate, openPagePath, openSection, pageHref } from '../state/state';
 
 /** Decodes percent escapes. Unlike `decodeURIComponent`, this accepts a stray percent sign. */
 const decodeFragment = (fragment: string): string => new URLSearchParams(`s=${fragment}`).get('s') ?? '';
@@ -27,18 +28,12 @@ export function openFragment(fragment: string): void {
   scrollToSection();
 }
 
-function expandAround(target: Element): void {
-  for (let details = target.closest('details'); details; details = details.parentElement?.closest('details') ?? null)
-    details.open = true;
-}
-
-/** Scrolls to the passage that a search has found. The focus stays put, because the user may still be typing. */
-function scrollToPassage(): void {
-  const passage = document.querySelector('.record .passage');
-  if (passage === null) return;
-  expandAround(passage);
-  const { top } = passage.getBoundingClientRect();
-  if (top < 0 || top > innerHeight * 0.6) passage.scrollIntoView();
+/** A search's passage leaves the focus where it is, because the user may still be typing. */
+function scrollToMarked(): void {
+  const target = findMarked();
+  const { top = 0, height = 0 } = target?.getBoundingClientRect() ?? {};
+  if (target?.matches('.marked') === true && isPageOpen.peek()) reveal(target);
+  else if (height === 0 || top < 0 || top > innerHeight * 0.6) reveal(target, false);
 }
 
 /**
@@ -49,35 +44,28 @@ const toLetters = (id: string): string => id.replaceAll(/[^\p{L}\p{N}]/gu, '');
 
 const findAnchor = (id: string): HTMLElement | undefined =>
   document.getElementById(id) ??
-  [...document.querySelectorAll<HTMLElement>('.record [id]')].find((other) => toLetters(other.id) === toLetters(id));
+  [...document.querySelectorAll<HTMLElement>('.text [id]')].find((other) => toLetters(other.id) === toLetters(id));
 
 function scrollToSection(): void {
-  if (isReturning()) return;
+  if (isReturning() || document.activeElement instanceof HTMLTextAreaElement) return;
   const section = openSection.peek();
-  if (section === undefined) return scrollToPassage();
+  if (section === undefined) return scrollToMarked();
   // The hub doesn't send the title as a heading, so a link to it has no anchor.
-  const target = findAnchor(toAnchorId(section)) ?? document.getElementById('title');
-  if (target === null) return;
-  expandAround(target);
-  if (!target.matches('a[href]')) target.tabIndex = -1;
-  target.focus({ preventScroll: true });
-  target.scrollIntoView();
+  reveal(findAnchor(toAnchorId(section)) ?? document.getElementById('title'));
 }
 
-/** Scrolls to the URL's section or passage when the text appears, and when a link names another. */
-export function useSectionScrolling(page: string, passageLine: number | undefined): void {
+/**
+ * Scrolls to the URL's section, or else to what is marked.
+ * @param causes repeats that when one of these changes
+ */
+export function useSectionScrolling(causes: readonly unknown[]): void {
   // On a phone, the first result is laid out unseen, and can scroll only once it is opened.
-  useEffect(scrollToSection, [page, passageLine, openSection.value, isPageOpen.value]);
+  useEffect(scrollToSection, [...causes, openSection.value, isPageOpen.value]);
 }
 
-interface SectionLinkProps {
-  readonly page: string;
-  readonly section: string;
-}
-
-/** A link within the open record. */
-export function SectionLink({ page, section, ...props }: RenderableProps<SectionLinkProps>): JSX.Element {
-  const href = sectionHref(page, decodeFragment(section) || 'top');
+/** A link within the open page. */
+export function SectionLink({ section, ...props }: RenderableProps<{ readonly section: string }>): JSX.Element {
+  const href = sectionHref(openPagePath.value, decodeFragment(section) || 'top');
   const onClick = (event: MouseEvent): void => {
     if (event.metaKey || event.ctrlKey || event.shiftKey || event.button !== 0) return;
     event.preventDefault();

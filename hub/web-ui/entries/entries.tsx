@@ -3,12 +3,10 @@
 import type { JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { toGuidePage } from '../../../core/documents/guides/guide-link';
-import { isFlagKind } from '../../../core/model/entry/entry';
 import { formatKindAndName } from '../../../core/model/entry/entry-name';
 import { describeCorrections } from '../../../core/model/entry/search-corrections';
 import { listCredits } from '../../../core/model/entry/stage-notes';
 import { formatAuthor } from '../../../core/model/entry/untrusted-text';
-import { capitalize } from '../../../core/model/fields/labels';
 import { renderField } from '../../../core/model/fields/labels';
 import { SOURCE_MARKER } from '../../../core/model/fields/markers';
 import { buildEntryLink, describeRenumberedLink } from '../../../core/model/protocol/entry-link';
@@ -30,22 +28,20 @@ import {
   formatLongDate,
   formatShortDate,
   formatFullDay,
-  TitleLink,
 } from '../common/components';
 import { copiedButtonId, copy, CopyLinkButton, getLinkedHub } from '../common/copy-link';
 import { OperatorActions } from '../common/dialogs';
 import { Row } from '../common/entry-row';
 import { FacetMenu } from '../common/facets';
-import { PagePane, PageTitle } from '../common/page-pane';
+import { MarkdownSource, PagePane } from '../common/page-pane';
 import { describeStage } from '../common/stage-label';
 import { FolderPane } from '../guides/guide-folder';
 import { GuidePane, GuideResult } from '../guides/guides';
 import { ForYouSection } from '../inbox/for-you';
 import { IndexBesidePage, ProjectHomePane } from '../projects/project-home';
 import * as state from '../state/state';
-import { EntryBody } from '../text/entry-body';
-import { History } from './history';
-import { Conversation, OpenFlags } from './notes';
+import { EntryArticle } from './entry-article';
+import { getShortStatus } from './entry-header';
 import { MentionedBy, ReplacementChain } from './related-entries';
 import { StartSections } from './start';
 
@@ -277,10 +273,6 @@ function List(): JSX.Element {
 
 /* Entry. */
 
-/** Returns the status to show as a label. A status that is too long for a label is among the fields instead. */
-const getShortStatus = ({ status, fields }: EntryDetail): string | undefined =>
-  fields.some(({ name }) => name === 'Status') ? undefined : status;
-
 function toMarkdown(entry: EntryDetail): string {
   const { title, origin, written_at, sequence, number = sequence, first_id, fields } = entry;
   const status = getShortStatus(entry);
@@ -327,135 +319,26 @@ function Details({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   );
 }
 
-function Notices({ entry }: { readonly entry: EntryDetail }): JSX.Element {
-  const { stage, successor, flags, reason, replaced_by: newerVersion } = entry;
-  // A flag's warning has only the start of the latest note. If `OpenFlags` shows the whole notes, omit that warning.
-  const hasOpenNotes = entry.notes.some(({ open }) => open);
-  const warnings = entry.warnings.filter(({ label }) => !(hasOpenNotes && isFlagKind(label)));
-  const laterSuccessor =
-    newerVersion?.replaced && successor === undefined ? entry.history.replaced_by.at(-1) : undefined;
-  const isRetired = stage === 'obsolete' && (newerVersion ?? successor) === undefined;
-
-  return (
-    <>
-      {newerVersion === undefined ? null : (
-        <p class="notice">
-          There is a newer version
-          {newerVersion.stage === 'obsolete' ? `, in which it is ${describeStage(newerVersion)}` : ''}:{' '}
-          <TitleLink entry={newerVersion} />
-        </p>
-      )}
-      {/* For the newest version, a warning names the successor. */}
-      {laterSuccessor?.number === undefined ? null : (
-        <p class="notice">
-          Replaced by: <TitleLink entry={{ sequence: laterSuccessor.number, title: laterSuccessor.title }} />
-        </p>
-      )}
-      {isRetired ? (
-        <p class="notice">
-          {capitalize(describeStage(entry))}
-          {reason === undefined ? '. It doesn’t apply.' : ': '}
-          <bdi>{reason}</bdi>
-        </p>
-      ) : null}
-      {flags.includes('hidden') ? <p class="notice">Hidden: only operators can see this entry.</p> : null}
-      {warnings.map(({ text, link }) => (
-        <p key={text} class="notice warning">
-          <Icon name="warning" />
-          <span>
-            <bdi>{text}</bdi>
-            {link === undefined ? null : (
-              <>
-                : <TitleLink entry={link} />
-              </>
-            )}
-          </span>
-        </p>
-      ))}
-      <OpenFlags entry={entry} />
-      {isRetired || reason === undefined ? null : (
-        <p class="notice">
-          Reason: <bdi>{reason}</bdi>
-        </p>
-      )}
-    </>
-  );
-}
-
 function describeOther(entry: EntryLink): string {
   const { stage = 'current' } = entry;
   const stagePrefix = stage === 'current' ? '' : `${describeStage(entry)} · `;
   return stagePrefix + formatShortDate(getWrittenTime(entry));
 }
 
-/** Matches a status that adds nothing to the notice on an obsolete entry, such as "Superseded by ADR-7". */
-const STANDARD_STATUS = /^(?:Retired|Deprecated|Obsolete|Superseded|Accepted)/i;
-
-/** Chooses the status to show below an entry's title, if any. */
-function chooseBylineStatus(entry: EntryDetail): string | undefined {
-  const { stage, replaced_by: newerVersion } = entry;
-  // This version's status, such as "Active", would contradict the newer one.
-  if (newerVersion?.stage === 'obsolete') return 'Earlier version';
-  // The entry's own text contradicts its status.
-  if (stage === 'current' && entry.doubt !== undefined) return undefined;
-
-  // If a notice above the title gives the stage, the status is shown only if it is the team's own word, such as
-  // "Rejected", and the entry has no `authors`, which only a record has.
-  const hasStageNotice = newerVersion === undefined && (stage === 'draft' || stage === 'obsolete');
-  const isOwnWord = stage === 'obsolete' && entry.authors === undefined && !STANDARD_STATUS.test(entry.status ?? '');
-  return hasStageNotice && !isOwnWord ? undefined : getShortStatus(entry);
-}
-
-function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
-  const { title, origin, written_at, replaces, others } = entry;
-  const status = chooseBylineStatus(entry);
-  // An entry that replaces one with the same title, ignoring Markdown marks, is shown as an edit of it.
-  const isEdit = replaces?.title.replaceAll(/[`*]/g, '') === title.replaceAll(/[`*]/g, '');
-
-  return (
-    <article>
-      <Notices entry={entry} />
-      <PageTitle>
-        {/* Every second part of the split title was between backticks. */}
-        {title.split(/`([^`]+)`/).map((part, index) => (index % 2 === 0 ? part : <code key={index}>{part}</code>))}
-      </PageTitle>
-      <p class="facts">
-        <Link href={state.projectHref(origin)}>{origin}</Link>
-        {listCredits({ ...entry, edited: undefined }).map((author) => (
-          <span key={author}>{author}</span>
-        ))}
-        <time dateTime={entry.date ?? written_at}>{formatFullDay(getWrittenTime(entry))}</time>
-        {listCredits({ edited: entry.edited }, new Date()).map((edit) => (
-          <span key={edit}>{edit}</span>
-        ))}
-        {status === undefined ? null : <span>{status}</span>}
-        {entry.draft?.url === undefined ? null : (
-          <a href={entry.draft.url} target="_blank" rel="noopener noreferrer">
-            Branch on {new URL(entry.draft.url).host}
-          </a>
-        )}
-        {isEdit ? <Link href={state.entryHref(replaces.sequence)}>Previous version</Link> : null}
-      </p>
-      {replaces === undefined || isEdit || entry.proposed_text !== undefined ? null : (
-        <p class="replaces">
-          Replaces <TitleLink entry={replaces} />
-        </p>
-      )}
-      <ReplacementChain entry={entry} />
-      <EntryBody entry={entry} />
-      <Conversation entry={entry} />
-      <MentionedBy entry={entry} />
-      <Details entry={entry} />
-      <History entry={entry} />
-      {others.length === 0 ? null : (
-        <section class="others">
-          <h2>More from {origin}</h2>
-          <EntryBrief entries={others} renderDetails={describeOther} />
-        </section>
-      )}
-    </article>
-  );
-}
+const OpenEntry = ({ entry }: { readonly entry: EntryDetail }): JSX.Element => (
+  <EntryArticle entry={entry}>
+    <ReplacementChain entry={entry} />
+    <MentionedBy entry={entry} />
+    <MarkdownSource text={toMarkdown(entry)} />
+    <Details entry={entry} />
+    {entry.others.length === 0 ? null : (
+      <section class="others">
+        <h2>More from {entry.origin}</h2>
+        <EntryBrief entries={entry.others} renderDetails={describeOther} />
+      </section>
+    )}
+  </EntryArticle>
+);
 
 function Actions({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   // A record that opens at a search passage has its notices scrolled out of view, so the bar repeats the main one.
@@ -495,7 +378,7 @@ function EntryPane(): JSX.Element {
             : `Entry #${state.selectedSequence.value} doesn’t exist, or you don’t have access to it.`}
         </p>
       ) : (
-        <EntryArticle entry={entry} />
+        <OpenEntry entry={entry} />
       )}
     </PagePane>
   );

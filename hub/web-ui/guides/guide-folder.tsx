@@ -7,7 +7,7 @@ import { buildGuideTree } from '../../../core/documents/guides/guide-tree';
 import { escapeLine } from '../../../core/model/entry/untrusted-text';
 import { formatCount, Link } from '../common/components';
 import { CopyLinkButton } from '../common/copy-link';
-import { PagePane, PageTitle } from '../common/page-pane';
+import { PagePane } from '../common/page-pane';
 import * as state from '../state/state';
 import { formatFolderName, GuideMenu, projectGuides, renderGuide } from './guide-tree';
 
@@ -49,7 +49,9 @@ export function FolderPane({ path }: { readonly path: string }): JSX.Element {
         <p class="nothing">{home?.guide_notice ?? 'This folder has no guides, or you don’t have access to them.'}</p>
       ) : (
         <article>
-          <PageTitle>{formatFolder(path)}</PageTitle>
+          <h1 id="title" tabIndex={-1}>
+            <bdi>{formatFolder(path)}</bdi>
+          </h1>
           <p class="facts">{formatCount(count, 'guide')}</p>
           <ul class="folder">
             {indexes.map(renderGuide)}

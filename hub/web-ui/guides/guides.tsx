@@ -1,17 +1,24 @@
 /** A mirrored guide as a search result, as a page, and as the start of its project's home page. */
 
 import type { JSX } from 'preact';
+import { useMemo } from 'preact/hooks';
 import { DEPRECATED_LABEL, DEPRECATED_NOTICE, describeFacts } from '../../../core/documents/guides/guide-facts';
 import { toGuidePage } from '../../../core/documents/guides/guide-link';
 import { toDocumentLine } from '../../../core/documents/guides/line-map';
 import { describeMirrorState } from '../../../core/model/entry/mirror-notes';
 import { escapeLine } from '../../../core/model/entry/untrusted-text';
+import { capitalize } from '../../../core/model/fields/labels';
 import type { GuideDetail, GuideRow } from '../../../core/model/protocol/web-api';
+import { Article, Notice, Text } from '../../../core/reading/components/article';
+import { buildHref, type PageText } from '../../../core/reading/page/page-data';
+import type { PageNode } from '../../../core/reading/page/tree';
 import { formatFullDay, formatShortDate, Highlighted, Icon, Link, Passage } from '../common/components';
 import { CopyLinkButton } from '../common/copy-link';
-import { PagePane, PageTitle } from '../common/page-pane';
+import { MarkdownSource, PagePane } from '../common/page-pane';
+import { useSectionScrolling } from '../common/text-anchors';
 import * as state from '../state/state';
-import { MarkdownText } from '../text/entry-body';
+import { useTextModule } from '../text/page-host';
+import { buildUnformatted, createTextLinks } from '../text/text-links';
 import { formatFolder, Trail } from './guide-folder';
 import { GuideMenu, NeighborLinks } from './guide-tree';
 
@@ -59,55 +66,40 @@ export const GuideResult = ({ row }: { readonly row: GuideRow }): JSX.Element =>
   </li>
 );
 
-function GuideText({ guide, text = guide.document }: GuideProps & { readonly text?: string }): JSX.Element {
+function useGuideText(guide: GuideDetail, text: string): PageText {
+  const textModule = useTextModule();
   const line = state.passageLine.value;
-  const source = {
-    ...guide,
-    page: toGuidePage(guide),
-    origin: guide.project,
-    fields: [{ name: '', text: guide.document }],
-    passageLine: line > 0 ? toDocumentLine(guide.line_map, line) : undefined,
-  };
-  return <MarkdownText text={text} source={source} isRecord />;
+  useSectionScrolling([textModule, line]);
+  return useMemo(() => {
+    const passageLine = line > 0 ? toDocumentLine(guide.line_map, line) : undefined;
+    const links = createTextLinks(guide, guide.project);
+    return textModule?.buildPage({ form: 'document', text, passageLine }, links) ?? buildUnformatted(text);
+    // Links keep the list's filters, which are in the page's address.
+  }, [textModule, guide, text, line, state.pageHref(toGuidePage(guide))]);
 }
 
-const DeprecationNotice = ({ guide }: GuideProps): JSX.Element | null =>
-  guide.facts?.deprecated ? <p class="notice warning">{DEPRECATED_NOTICE}</p> : null;
+const describeDeprecation = ({ facts }: GuideDetail): string | undefined => facts?.deprecated && DEPRECATED_NOTICE;
 
 function GuideArticle({ guide }: GuideProps): JSX.Element {
   const { path, title, changed, source_url: sourceUrl, mirror } = guide;
+  const facts: PageNode[] = describeFacts(guide.facts, formatFullDay).map(capitalize);
+  if (changed) facts.unshift(`Changed ${formatFullDay(changed)}`);
+  facts.push(
+    sourceUrl ? buildHref(sourceUrl, `Source on ${new URL(sourceUrl).host}`, escapeLine(path)) : escapeLine(path),
+  );
+  const notices = mirror?.stale ? [describeMirrorState(mirror)] : [];
+  const text = useGuideText(guide, guide.document);
   return (
-    <article>
-      <PageTitle>{title}</PageTitle>
-      <p class="facts">
-        {changed && <time dateTime={changed}>Changed {formatFullDay(changed)}</time>}
-        {describeFacts(guide.facts, formatFullDay).map((text) => (
-          <span key={text}>
-            <bdi>{text.charAt(0).toUpperCase() + text.slice(1)}</bdi>
-          </span>
-        ))}
-        {sourceUrl ? (
-          <a href={sourceUrl} title={escapeLine(path)} target="_blank" rel="noopener noreferrer">
-            Source on {new URL(sourceUrl).host}
-          </a>
-        ) : (
-          <bdi>{escapeLine(path)}</bdi>
-        )}
-        {mirror?.stale && <span class="stale">{describeMirrorState(mirror)}</span>}
-      </p>
-      <DeprecationNotice guide={guide} />
-      <div class="fields">
-        <GuideText guide={guide} />
-      </div>
+    <Article page={{ title, facts, caveat: describeDeprecation(guide), notices, text }}>
+      <MarkdownSource text={guide.document} />
       <NeighborLinks path={path} />
-    </article>
+    </Article>
   );
 }
 
 const PROBLEMS = {
   missing: 'This guide doesn’t exist, or you don’t have access to it.',
   held: 'This guide is held back until an operator of the hub has checked it.',
-  failed: 'The hub can’t show this guide now. It may not be indexed yet.',
 };
 
 export function GuidePane(): JSX.Element {
@@ -137,6 +129,10 @@ function getOpening(document: string): string {
   return end === -1 ? document : document.slice(0, end).replace(/\n#.{0,200}$/, '');
 }
 
+const GuideText = ({ guide, text }: GuideProps & { readonly text: string }): JSX.Element => (
+  <Text {...useGuideText(guide, text)} outline={[]} />
+);
+
 /**
  * The guide that starts a project's home page, such as its README.
  * @param isShort shows only the opening, to leave room for the index below
@@ -154,7 +150,7 @@ export function FrontPage({ isShort }: { readonly isShort: boolean }): JSX.Eleme
           <bdi>{guide.title}</bdi> <small>{escapeLine(guide.path)}</small>
         </Link>
       </h2>
-      <DeprecationNotice guide={guide} />
+      <Notice node={describeDeprecation(guide)} />
       <GuideText guide={guide} text={text} />
       {text === guide.document ? null : (
         <Link href={href} class="accent">

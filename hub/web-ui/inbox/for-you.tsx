@@ -1,11 +1,18 @@
 /** "For you": the mentions that wait for the signed-in user, and the replies and answers that they haven't read. */
 
-import { computed, effect, signal, useSignal } from '@preact/signals';
+import { computed, effect, signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { getErrorMessage } from '../../../core/base/errors';
+import { formatKindAndName } from '../../../core/model/entry/entry-name';
+import { listMentions } from '../../../core/model/entry/mentions';
 import { UNDO_MS } from '../../../core/model/entry/positions';
 import type { ForYouRow } from '../../../core/model/protocol/web-api';
-import { formatShortDate, KindIcon, Link } from '../common/components';
+import { Card } from '../../../core/reading/components/card';
+import { markMentions } from '../../../core/reading/page/mark-mentions';
+import type { CardData } from '../../../core/reading/page/page-data';
+import { element } from '../../../core/reading/page/tree';
+import { formatShortDate } from '../common/components';
+import { CloseButton, Dialog } from '../common/dialogs';
 import * as state from '../state/state';
 import { takeReadMarks } from '../upgrade/read-marks';
 
@@ -18,6 +25,9 @@ const isRead = (row: ForYouRow): boolean => !row.unread || readMarks.value.inclu
 /** Reading takes a reply off the list, but not a mention. */
 const rows = computed(() => (state.forYou.value?.rows ?? []).filter((row) => row.mentions.length > 0 || !isRead(row)));
 
+/** @param key an entry's project and first ID */
+export const findRow = (key: string): ForYouRow | undefined => state.forYou.value?.rows.find((row) => row.key === key);
+
 interface PendingDone {
   readonly timer: number;
   readonly send: () => void;
@@ -25,7 +35,7 @@ interface PendingDone {
 
 /** By their rows' marks, so that a question that arrives meanwhile isn't shown as done. */
 const pendingDones = signal<Readonly<Record<string, PendingDone | undefined>>>({});
-const findPendingDone = (row: ForYouRow): PendingDone | undefined => pendingDones.value[getMark(row)];
+export const findPendingDone = (row: ForYouRow): PendingDone | undefined => pendingDones.value[getMark(row)];
 
 function setPendingDone(row: ForYouRow, done?: PendingDone): void {
   pendingDones.value = { ...pendingDones.value, [getMark(row)]: done };
@@ -59,63 +69,54 @@ addEventListener('pagehide', () => {
   for (const done of Object.values(pendingDones.value)) done?.send();
 });
 
-function Item({ row }: { readonly row: ForYouRow }): JSX.Element {
-  const { entry, origin, at, summary, quote, mentions } = row;
-  const problem = useSignal('');
+function sendDone(row: ForYouRow): void {
+  clearTimeout(findPendingDone(row)?.timer);
+  // The button goes with its card.
+  const focusedKey = document.activeElement?.closest<HTMLElement>('.item')?.dataset['key'];
+  if (focusedKey === row.key) document.getElementById('for-you')?.focus();
+  setPendingDone(row, { timer: 0, send: () => undefined });
+  sendPositions([row], true).catch((error: unknown) => {
+    setPendingDone(row);
+    state.dialog.value = (
+      <Dialog title="Done wasn’t saved">
+        <p>{getErrorMessage(error)}</p>
+        <CloseButton />
+      </Dialog>
+    );
+  });
+}
+
+/** Done waits before it is sent, because the hub can't take it back. */
+export function toggleDone(row: ForYouRow): void {
   const pendingDone = findPendingDone(row);
+  if (pendingDone?.timer === 0) return;
+  clearTimeout(pendingDone?.timer);
+  const send = (): void => sendDone(row);
+  setPendingDone(row, pendingDone === undefined ? { timer: window.setTimeout(send, UNDO_MS), send } : undefined);
+}
 
-  const send = (): void => {
-    clearTimeout(findPendingDone(row)?.timer);
-    // The button goes with its row.
-    if (document.activeElement?.id === `done-${entry.sequence}`) document.getElementById('for-you')?.focus();
-    setPendingDone(row, { timer: 0, send: () => undefined });
-    sendPositions([row], true).catch((error: unknown) => {
-      problem.value = getErrorMessage(error);
-      setPendingDone(row);
-    });
+function toCard(row: ForYouRow): CardData {
+  const { entry, origin, at, summary, quote, mentions } = row;
+  const isDone = findPendingDone(row) !== undefined;
+  const label = `${isDone ? 'Undo Done' : 'Done'} with ${entry.title}`;
+  const canMarkDone = mentions.length > 0 && state.currentUser.value?.replies !== 'old_session';
+  const words = element('bdi', {}, markMentions(quote, { mentions: new Set(listMentions(quote)) }));
+  return {
+    href: state.entryPage(entry.sequence),
+    quote: element(isDone ? 'del' : 'span', {}, element('strong', {}, summary), quote === '' ? [] : [': ', words]),
+    title: entry.title,
+    facts: [formatKindAndName(entry.kind, { label: entry.label }), origin, formatShortDate(at)],
+    notices: [],
+    tools: canMarkDone ? [{ title: isDone ? 'Undo' : 'Done', label, action: 'done' }] : [],
   };
-  const toggleDone = (): void => {
-    clearTimeout(pendingDone?.timer);
-    problem.value = '';
-    setPendingDone(row, pendingDone === undefined ? { timer: window.setTimeout(send, UNDO_MS), send } : undefined);
-  };
-  const canMarkDone =
-    pendingDone?.timer !== 0 && mentions.length > 0 && state.currentUser.value?.replies !== 'old_session';
-
-  return (
-    <li class={pendingDone && 'done'}>
-      <Link href={state.entryPage(entry.sequence)} class={isRead(row) ? 'row' : 'row new'}>
-        <KindIcon kind={entry.kind} />
-        <span class="title">
-          <bdi>
-            {isRead(row) ? null : <span class="dot" role="img" aria-label="unread" />}
-            {entry.title}
-          </bdi>
-        </span>
-        <time dateTime={at}>{formatShortDate(at)}</time>
-        <span class="passage">
-          <b>{origin}</b> {summary}
-          {quote === '' ? '' : ': '}
-          <bdi>{quote}</bdi>
-        </span>
-      </Link>
-      {canMarkDone ? (
-        <button type="button" id={`done-${entry.sequence}`} onClick={toggleDone}>
-          {pendingDone === undefined ? 'Done' : 'Undo'}
-          <span class="unseen">{`${pendingDone === undefined ? '' : ' Done'} with ${entry.title}`}</span>
-        </button>
-      ) : null}
-      {problem.value === '' ? null : <p role="alert">{problem.value}</p>}
-    </li>
-  );
 }
 
 const Items = (): JSX.Element => (
-  <ul class="for-you">
+  <div class="cards for-you">
     {rows.value.map((row) => (
-      <Item key={row.key} row={row} />
+      <Card key={row.key} id={row.key} card={toCard(row)} isUnread={!isRead(row)} onAction={() => toggleDone(row)} />
     ))}
-  </ul>
+  </div>
 );
 
 /** The top of the first screen. */
@@ -149,6 +150,7 @@ export const ForYouScreen = (): JSX.Element => (
       For you
     </h1>
     <p class="summary">{summarize()}</p>
+    <h2 class="unseen">Questions and replies</h2>
     <Items />
   </main>
 );

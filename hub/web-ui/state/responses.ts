@@ -65,7 +65,9 @@ export const results = computed(() => {
   return rows;
 });
 export const resultHref = (row: Result): string =>
-  route.pageHref('sequence' in row ? route.entryPage(row.sequence) : toGuidePage(row), row.line);
+  'sequence' in row
+    ? route.pageHref(route.entryPage(row.sequence), row.line, row.note)
+    : route.pageHref(toGuidePage(row), row.line);
 export const isSelected = (row: Result): boolean =>
   'sequence' in row ? row.sequence === selectedEntry.value?.sequence : toGuidePage(row) === openGuidePage.value;
 
@@ -112,6 +114,8 @@ export const isLinkRenumbered = computed(() => {
   return linkedId !== null && id !== undefined && !link_ids.includes(linkedId);
 });
 export const selectedEntry = computed(() => (isLinkRenumbered.value ? null : requestedEntry.value));
+/** The path of the URL of the open guide or entry. */
+export const openPagePath = computed(() => openGuidePage.value ?? route.entryPage(selectedEntry.value?.sequence ?? 0));
 export const allNotesPath = computed(() => `${getEntryPath(selectedEntry.value?.sequence ?? 0)}?notes=all`);
 /** The open entry, once the reader has asked for its earlier notes. */
 export const entryWithAllNotes = computed(

@@ -74,6 +74,8 @@ const guideProject = computed(() => {
   // A guide's URL is `/g/<project>/<path>`.
   return isFromList ? undefined : /^\/g\/([^/]+)\//.exec(pathname)?.[1]?.toLowerCase();
 });
+/** The position in the log of the reply that a search has found, or 0. */
+export const openNote = computed(() => Number(currentUrl.value.searchParams.get('note')));
 export const openSection = computed(() => currentUrl.value.searchParams.get(SECTION_PARAM) ?? undefined);
 
 export const filters = computed<Filters>(() => {
@@ -94,12 +96,12 @@ export const toApiQuery = ({ type: kind, ...otherFilters }: Filters): string =>
 export const listHref = (changes: Partial<Filters> = {}): string =>
   `/${toQueryString({ ...filters.value, ...changes })}`;
 /** Returns a page's URL with the current filters, so that the list beside the page stays the same. */
-export function pageHref(path: string, line = 0): string {
+export function pageHref(path: string, line = 0, note?: number): string {
   // A folder, a home page and a guide of the indexed project need no filters, because their path implies the list.
   const isImplied =
     path.endsWith('/') || path.startsWith('/projects/') || path.startsWith(`/g/${indexedProject.value ?? ''}/`);
   const list = isImplied ? {} : { ...filters.value, ...indexParams.value };
-  return path + toQueryString({ ...list, line: line > 0 ? String(line) : undefined });
+  return path + toQueryString({ ...list, line: line > 0 ? String(line) : undefined, note: note?.toString() });
 }
 export const entryPage = (sequence: number): string => `/e/${sequence}`;
 export const entryHref = (sequence: number): string => pageHref(entryPage(sequence));

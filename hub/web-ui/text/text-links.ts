@@ -3,19 +3,23 @@
 import { toGuidePage } from '../../../core/documents/guides/guide-link';
 import { splitHref } from '../../../core/model/context-files/site-links';
 import { IMAGE_PATH } from '../../../core/model/protocol/images';
-import type { EntryDetail, EntryLink, GuideLink, TextTargets } from '../../../core/model/protocol/web-api';
+import type { EntryLink, GuideLink, TextTargets } from '../../../core/model/protocol/web-api';
 import { isExternalNumber } from '../../../core/reading/code-links/citations';
 import type { LinkTarget, TextLinks } from '../../../core/reading/page/links';
+import { buildHref, type PageText } from '../../../core/reading/page/page-data';
+import { element, type PageNode } from '../../../core/reading/page/tree';
 import { sectionHref } from '../common/text-anchors';
-import { entryPage } from '../state/state';
+import { entryHref, entryPage } from '../state/state';
 
-/** The entry or guide that a text belongs to. */
-export interface PageText extends Pick<EntryDetail, 'origin' | 'fields' | 'front_matter'>, TextTargets {
-  /** The path of its URL. */
-  readonly page: string;
-  /** The line that a search result points to, from 1. */
-  readonly passageLine?: number | undefined;
-}
+export const buildEntryHref = ({ sequence, title }: Pick<EntryLink, 'sequence' | 'title'>): PageNode =>
+  buildHref(entryHref(sequence), element('bdi', {}, title));
+
+/** Stands in for a text until the code that reads Markdown has loaded. */
+export const buildUnformatted = (text: string): PageText => ({
+  isDocument: false,
+  outline: [],
+  body: element('p', { class: 'unformatted' }, text),
+});
 
 /** A string is a file's URL on its code host. */
 type Target = EntryLink | GuideLink | string;
@@ -38,7 +42,7 @@ function createImageFinder({ page, listed }: NonNullable<TextTargets['images']>)
   };
 }
 
-export function createTextLinks(source: PageText): TextLinks {
+export function createTextLinks(source: TextTargets, origin: string): TextLinks {
   const paths = new Map<string, Target>([
     ...source.paths,
     ...(source.guide_links ?? []),
@@ -51,7 +55,7 @@ export function createTextLinks(source: PageText): TextLinks {
     missingImageNote: 'in the repository; the hub has no images',
     findCited: (citation, line) => {
       const record = citations.get(citation.text);
-      return record === undefined || isExternalNumber(citation, line, source.origin) ? undefined : toLinkTarget(record);
+      return record === undefined || isExternalNumber(citation, line, origin) ? undefined : toLinkTarget(record);
     },
     findTarget: (href) => {
       const { file, heading } = splitHref(href);

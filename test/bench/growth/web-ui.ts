@@ -25,13 +25,13 @@ export async function measureWebUi(team: Team, rounds: number): Promise<Costs> {
       measure(team, renderer, async () => {
         await page.locator('textarea').fill(text);
         await page.keyboard.press('Control+Enter');
-        await page.locator('.notes li', { hasText: text }).waitFor();
+        await page.locator('.remark', { hasText: text }).waitFor();
       });
     return await measureRounds(rounds, {
       feed: () => open('/', '.row'),
       'For you': () => open('/for-you', '.for-you .row'),
       search: (round) => open(`/?q=${encodeURIComponent(texts.askedAt(round).question)}`, '.row'),
-      show: () => open(`/e/${team.busyEntry.sequence}`, '.notes li'),
+      show: () => open(`/e/${team.busyEntry.sequence}`, '.remark'),
       reply: (round) => reply(`It has worked since week ${round}.`),
     });
   } finally {

@@ -133,7 +133,7 @@ describe('links to and in an entry', () => {
     it("leads a reply's relative links where the entry's lead, as a terminal does", async () => {
       await output(author, 'reply', '1', 'See [the retries](docs/adr/0002-retry.md) and [the queue](src/queue.go).');
       const page = await visit(reader, '/e/1', []);
-      const links = page.locator('.note-text a');
+      const links = page.locator('.remark-text a');
       await links.first().waitFor();
       const [record, file] = await links.evaluateAll((all) => all.map((link) => link.getAttribute('href')));
       assert.match(record ?? '', /^\/e\/\d+$/);
@@ -165,8 +165,8 @@ describe('links to and in an entry', () => {
       await notice.getByRole('button', { name: 'Copied' }).waitFor();
       assert.equal(await page.evaluate('navigator.clipboard.readText()'), message.trim());
       await notice.getByRole('button', { name: 'Close' }).click();
-      await page.getByText('History', { exact: true }).click();
-      await page.locator('.history pre', { hasText: /- .*four times.*\n\+ .*five times/ }).waitFor();
+      await page.getByText('Show change').first().click();
+      await page.locator('.diff:visible', { hasText: /four times.*five times/ }).waitFor();
       await page.getByRole('link', { name: 'Previous version' }).click();
       await page.locator('article', { hasText: 'four times' }).getByRole('link', { name: '0001-queue.md' }).click();
       await page.getByRole('heading', { name: 'Queue every order' }).waitFor();

@@ -120,7 +120,7 @@ describe('guides in the web UI', () => {
     await page.getByText('Markdown source').click();
     await page.locator('.row', { hasText: '<iframe' }).waitFor();
     assert.equal(
-      await page.locator('main :is(.fields a, script, style, meta, iframe, img, [ontoggle], [onclick])').count(),
+      await page.locator('main :is(.record a, script, style, meta, iframe, img, [ontoggle], [onclick])').count(),
       0,
     );
     assert.deepEqual(canaryRequests, []);

@@ -81,7 +81,10 @@ describe('images in the web UI', () => {
     const page = await open(undefined, '/e/1');
     const image = page.getByAltText('The queue');
     await waitForWidth(image, 2000);
-    assert.equal((await image.boundingBox())?.width, (await page.locator('.fields .text').boundingBox())?.width);
+    assert.equal(
+      (await image.boundingBox())?.width,
+      (await page.locator('.fields > p', { has: image }).boundingBox())?.width,
+    );
   });
 
   for (const [way, userAgent] of [['a cookie'], ["Safari's header", SAFARI]]) {

@@ -170,7 +170,7 @@ describe("a project's pages", () => {
     assert.match((await page.locator('.row time').allInnerTexts()).join(), /^\d\d:\d\d,Jun 2024$/);
     await share('yard', { ...retired, id: 'merged', supersedes: 'end', timestamp: draft.timestamp });
     await page.locator('.row', { hasText: 'retired Too tall' }).click();
-    await page.locator('.notice', { hasText: 'Retired: Too tall' }).waitFor();
+    await page.locator('article', { hasText: /Retired\. It no longer applies\.\s*Reason: Too tall/ }).waitFor();
     // The last row moves to the top, and its earlier version must not stay behind.
     const steep = record(2, 'Use ramps', { status: 'Deprecated', document: '## Status\n\nDeprecated: Too steep' });
     await share('yard', { ...steep, id: 'steep', supersedes: 'adr-2', timestamp: new Date().toISOString() });

@@ -137,7 +137,12 @@ ${filler}
       sections.toSpliced(1, 0, 'Load'),
     );
     await page.keyboard.press('Escape');
-    assert.deepEqual(await record.getByRole('cell').allInnerTexts(), ['Ada, Bob', 'Mon\nTue', '12 — 14']);
+    assert.deepEqual(await record.getByRole('cell').allInnerTexts(), [
+      'Ada, Bob',
+      'docs/adr/0011-sessions.md',
+      'Mon\nTue',
+      '12 — 14',
+    ]);
     assert.match(await record.getByRole('note').innerText(), /^Warning\s+Orders get lost\.1 See the options\.$/);
     assert.equal(await record.getByRole('checkbox', { checked: true }).count(), 1);
     assert.equal(await record.getByText('fast', { exact: true }).isVisible(), false);
@@ -238,9 +243,14 @@ billing/ADR-23 or ADR-11. Read [the manual](https://docs.example/a) at [docs.exa
       'Image: Flow (../img/flow.png in the repository; the hub has no images) Image (embedded images aren’t shown)',
     );
     await page.goto(`http://ctx-hub.localhost:${hub.port}/e/${sequences[0] ?? 0}`);
-    await page.getByRole('button', { name: 'Show all' }).click();
     await page.getByText('too long to format').waitFor();
     assert.ok(await page.locator('.verbatim').evaluate((block) => block.scrollWidth <= block.clientWidth));
+  });
+
+  it('tells the browser where to wrap a very long word, which would otherwise freeze it', async () => {
+    const word = 'A'.repeat(150_000);
+    const { page } = await openRecord({ document: word });
+    assert.equal(await page.locator('.record > p:has(wbr)').textContent(), word);
   });
 
   it('draws a diagram in the current theme, and shows the source and the reason if it is invalid or too large', async () => {
@@ -328,7 +338,7 @@ flowchart LR
     }
     assert.equal(
       await page
-        .locator('.fields :is(a, script, style, meta, iframe, [ontoggle], [onclick], :not(.diagram-frame) > img)')
+        .locator('.record :is(a, script, style, meta, iframe, [ontoggle], [onclick], :not(.diagram-frame) > img)')
         .count(),
       0,
     );
@@ -367,7 +377,12 @@ flowchart LR
     await page.goto(canaryUrl);
     await page.setContent(`<meta http-equiv="Content-Security-Policy"
       content="default-src 'none'; script-src 'nonce-a'; worker-src blob:; img-src data:">
-      <pre><code class="language-mermaid">${FLOWCHART}</code></pre><script nonce="a" src="/diagrams.js"></script>`);
-    assert.match(await readDiagram(page), />Queue</);
+      <script nonce="a" src="/diagrams.js"></script>`);
+    const svg = await page.evaluate(`new Promise((resolve) => {
+      const worker = new Worker(URL.createObjectURL(new Blob(['(' + runDiagramWorker + ')()'])));
+      const request = { source: ${JSON.stringify(FLOWCHART)}, isDark: false };
+      worker.onmessage = ({ data }) => (data === 'ready' ? worker.postMessage(request) : resolve(data.svg));
+    })`);
+    assert.match(String(svg), />Queue</);
   });
 });

@@ -131,11 +131,11 @@ describe('the Rules page', () => {
       assert.match(await rows.innerText(), /updated/);
       assert.doesNotMatch(await rows.innerText(), /rule: |file: /);
     }
-    const fields = page.locator('.rule-fields');
+    const fields = page.locator('.fields');
     await fields.getByText('The schema is frozen').waitFor();
     assert.match(
       await fields.innerText(),
-      /Reason\s+Two regions[^]*Checks\s+Forbids <b>TIMESTAMP\s+Files\s+\*\*\/\*\.sql\s+Severity\s+Error[^]*Followers\s+1 project\s+Exceptions\s+shop, off: The schema/,
+      /Two regions[^]*Checks\s+Forbids <b>TIMESTAMP\s+Files\s+\*\*\/\*\.sql\s+Severity\s+Error[^]*Followers\s+1 project\s+Exceptions\s+shop, off: The schema/,
     );
     assert.equal(await fields.locator('img').count(), 0);
     assert.deepEqual(await listAccessibilityViolations(page), []);

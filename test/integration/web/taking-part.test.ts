@@ -89,7 +89,7 @@ describe('taking part with only a browser', function () {
       assert.deepEqual(await listAccessibilityViolations(page), []);
       await page.keyboard.type(`\njust go\n\n- ${size} first`);
       await page.keyboard.press('Control+Enter');
-      await page.locator('.notes li li', { hasText: `${size} first` }).waitFor();
+      await page.locator('.remark li', { hasText: `${size} first` }).waitFor();
       await getText(page, 'Mentions ada.').waitFor();
       await until('the question is answered', async () => !(await page.title()).startsWith('('));
       assert.match(
@@ -132,7 +132,7 @@ describe('taking part with only a browser', function () {
     await page.getByRole('link', { name: /ada replied.*Nobody works/ }).click();
     await page.getByRole('link', { name: 'For you', exact: true }).waitFor();
 
-    await page.getByRole('button', { name: /^Erase…/ }).click();
+    await page.getByRole('button', { name: 'Erase your reply' }).click();
     await page.getByRole('button', { name: 'Erase', exact: true }).click();
     await getText(page, 'Why Thursday?').waitFor({ state: 'detached' });
     assert.doesNotMatch(await ada.print('show', number), /Why Thursday/);
@@ -166,7 +166,7 @@ describe('taking part with only a browser', function () {
     await getText(page, 'One more thing').waitFor();
     await share('Use a queue', 'Cron jobs overlap.', '--replaces', number);
     for (const tab of [page, pinned])
-      await tab.locator('.notice', { hasText: 'Replaced by' }).getByRole('link', { name: 'Use a queue' }).waitFor();
+      await tab.locator('.notice', { hasText: 'Replaced.' }).getByRole('link', { name: 'Use a queue' }).waitFor();
     await getText(pinned, 'There is a newer version').waitFor();
     await until('the page follows', async () => (await page.getByText('There is a newer version').count()) === 0);
     await page.keyboard.type('ought');

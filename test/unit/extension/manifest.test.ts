@@ -148,6 +148,7 @@ describe('manifest and code', () => {
       'ctxHub.groupByDay',
       'ctxHub.showMenu',
       'ctxHub.feed.markOutdated',
+      'ctxHub.feed.showAllNotes',
       'ctxHub.groupByProject',
       'ctxHub.thisFile.focus',
       'ctxHub.guidelines.focus',

@@ -10,7 +10,7 @@ import type { EntryDetail, EntryList } from '../../../../core/model/protocol/web
 import { loadEntryPage } from '../../../../extension/feed/entries/entry-page';
 import { FeedModel } from '../../../../extension/feed/model/feed-model';
 import { loadFeedPage } from '../../../../extension/feed/model/feed-page';
-import { layOutEntry } from '../../../../extension/feed/pages/page-markdown';
+import { layOutEntry } from '../../../../extension/feed/pages/page-layout';
 import { describeStage } from '../../../../hub/web-ui/common/stage-label';
 import { type AgentClient, connectAgent, startAgent } from '../../../support/agent-client';
 import { commit, git } from '../../../support/git';
@@ -20,6 +20,7 @@ import { type HubProcess, registerClient, startHub } from '../../../support/hub-
 import { LspEditor } from '../../../support/lsp-editor';
 import { MirroredRepository, replaceText } from '../../../support/mirrored-repository';
 import { projectSession } from '../../../support/people';
+import { printNotices } from '../../../support/print-html';
 import { removeTempDirs, start, tempDir } from '../../../support/processes';
 import { succeeded } from '../../../support/projects';
 import { createRepository, formatAdr, writeFiles } from '../../../support/record-repository';
@@ -307,7 +308,7 @@ describe('the same entries on every surface', () => {
     };
     const readEditorPage = async (id: string): Promise<string> => {
       const entryPage = await loadEntryPage(openCatalog(reader), { origin: 'depot', id, type: 'decision' });
-      return layOutEntry(entryPage?.shared?.entry ?? assert.fail(id)).banner;
+      return printNotices(layOutEntry(entryPage?.shared?.entry ?? assert.fail(id)));
     };
 
     before(async () => {
@@ -427,7 +428,7 @@ describe('the same entries on every surface', () => {
         const { entries } = await catalog.list({ project: 'yard' });
         const { id, type } = entries.find(({ title }) => title.includes('gates')) ?? assert.fail();
         const entryPage = await loadEntryPage(catalog, { origin: 'yard', id, type });
-        return layOutEntry(entryPage?.shared?.entry ?? assert.fail(id)).banner;
+        return printNotices(layOutEntry(entryPage?.shared?.entry ?? assert.fail(id)));
       };
 
       /** Readers of an entry keep its earlier text. They learn that the file has changed, but not why it wasn't published. */

@@ -10,8 +10,8 @@ import { projectPaths } from '../../../../core/client/project/project-directory'
 import { OPERATION_REQUEST, RULES_CHANGED_NOTIFICATION } from '../../../../extension/language/rules/editor-protocol';
 import { WatchedProjects } from '../../../../extension/language/rules/watched-projects';
 import { createIgnoredCheck } from '../../../../extension/project/ignored-check';
-import { renderChanges } from '../../../../extension/rules/changes-page-html';
 import { RuleOperationsClient } from '../../../../extension/rules/operations-client';
+import { layOutChanges } from '../../../../extension/rules/rule-layout';
 import { type OperationContext, RuleOperations } from '../../../../extension/rules/rule-operations';
 import { SourceChecks } from '../../../../extension/rules/source-checks';
 import { toRuleDefinition } from '../../../../extension/rules/suggestions';
@@ -28,6 +28,7 @@ import {
 import { commit } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { LspEditor } from '../../../support/lsp-editor';
+import { printArticle } from '../../../support/print-html';
 import { hasGit, removeTempDirs, tempDir, until } from '../../../support/processes';
 import { type CliProject, connect, logOf, newProject, projectAt, succeeded } from '../../../support/projects';
 import { story } from '../../../support/story';
@@ -151,7 +152,10 @@ describe('rules in the editor', function () {
       succeeded(await blog.ctx(['flag', String(logOf(hub).at(-1)?.sequence), 'outdated', reason]));
       const update = await operations.fetchSource(shop.dir, 'platform');
       assert.ok(update);
-      assert.match(renderChanges(update), /timestamptz was flagged: \S+ marked this outdated: ` !\[x\].* &#60;b&#62;/);
+      assert.match(
+        printArticle(layOutChanges(update)),
+        /timestamptz was flagged: \S+ marked this outdated: ` !\[x\].* &#60;b&#62;/,
+      );
     });
 
     it('marks a deleted rule as deleted, and notices that a picked rule has changed', async () => {

@@ -12,6 +12,7 @@ import { parseQuery } from '../../../../core/reading/search/search';
 import { entryUri } from '../../../../extension/feed/entries/entry-uri';
 import { createEntryLoader } from '../../../../extension/feed/pages/entry-renderer';
 import { toUnsharedRow } from '../../../../extension/feed/rows/needs-you-items';
+import { printText } from '../../../support/print-html';
 import { until } from '../../../support/processes';
 import { logOf } from '../../../support/projects';
 import { story } from '../../../support/story';
@@ -242,9 +243,11 @@ story('capturing and sharing entries', () => {
     );
     const [hit] = await app.openCatalog().search(parseQuery('UTC everywhere'), { limit: 1 });
     const uri = entryUri(root, { ...(hit ?? assert.fail()).entry, origin: app.origin });
-    const page = await createEntryLoader(projects, uri, () => undefined).load(undefined);
-    const { title, actions } = typeof page === 'string' ? assert.fail(page) : page.parts;
-    assert.deepEqual([title, /^\[Share.*\[Edit]/.test(actions)], ['Use UTC everywhere', true]);
+    const view = { model: { findOpenMentions: () => [] }, onDidDraw: () => assert.fail() };
+    const page = await createEntryLoader({ projects, view }, uri, () => undefined).load(undefined);
+    const { title, actions = [] } = typeof page === 'string' ? assert.fail(page) : page.article;
+    assert.equal(printText(title), 'Use UTC everywhere');
+    assert.match(printText(actions), /^Share.*Edit/);
   });
 
   it('uses shortcuts that no default shortcut uses', async () => {

@@ -131,7 +131,7 @@ story('the life of a decision', function () {
     assert.equal(await ada.webview.getByRole('link', { name: 'Accept…' }).count(), 0);
     handOver(team.bob, team.ada);
     await ada.webview.getByRole('link', { name: 'Accept…' }).waitFor();
-    await ada.webview.locator('.note', { hasText: "doesn't apply until it is accepted" }).waitFor();
+    await ada.webview.locator('.notice', { hasText: "doesn't apply until it is accepted" }).waitFor();
     await ada.screenshot('80-proposal');
     await clickLink(ada, 'Compare');
     await diffLine(ada, 'original', /thirty\sseconds/).waitFor();
@@ -146,7 +146,7 @@ story('the life of a decision', function () {
 
   it('shows the retired decision with a banner and a link to its successor', async () => {
     await openPage(bob, FIRST, true);
-    const banner = bob.webview.locator('.note', { hasText: 'Replaced' });
+    const banner = bob.webview.locator('.notice', { hasText: 'Replaced' });
     await banner.waitFor();
     await bob.screenshotThemes('82-obsolete', (theme) => bob.webviewHasTheme(theme));
     await banner.getByRole('link', { name: SECOND }).click();

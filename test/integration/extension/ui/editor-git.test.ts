@@ -41,7 +41,9 @@ describe("VS Code's Git", function () {
     const project = { dir: makeProject(path.join(bench.dir, 'shop')), env: userEnv(bench.home) };
     writeFiles(project, { '.context/rules/timestamptz.md': TIMESTAMP_RULE, 'orders.sql': 'seen_at TIMESTAMP\n' });
     // The extension itself runs Git only if it has a question, such as whether a branch's ADRs are in order.
-    writeFiles(project, { 'docs/adr/0001-use-utc.md': '# 1. Use UTC\n\n## Status\n\nAccepted\n\n## Context\n\nZones.\n' });
+    writeFiles(project, {
+      'docs/adr/0001-use-utc.md': '# 1. Use UTC\n\n## Status\n\nAccepted\n\n## Context\n\nZones.\n',
+    });
     git(project, 'init', '-q');
     commit(project);
 

@@ -154,7 +154,7 @@ story('the first rule', function () {
   it('turns the rule off on its page, and on in its menu', async () => {
     await window.webview.getByText('Turn Off…').click();
     await window.answer([["Why doesn't this rule apply here?", 'No logger yet']]);
-    await window.webview.locator('.note', { hasText: 'Off: No logger yet' }).waitFor();
+    await window.webview.locator('.notice', { hasText: 'Off: No logger yet' }).waitFor();
     await window.page.locator('.editor-instance .squiggly-warning').waitFor({ state: 'detached' });
     await window.screenshotThemes('first-rule-off', (theme) => window.webviewHasTheme(theme));
     await chooseInRuleMenu('Turn On', window.webview.getByText('Turn Off…'));

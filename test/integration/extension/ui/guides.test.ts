@@ -271,7 +271,7 @@ story('guides in the editor', function () {
     await waitForImage('The form', 1600);
     await shop.screenshotThemes('guides-images', (theme) => shop.webviewHasTheme(theme));
     await findLink('the refunds').click();
-    await shop.webview.locator('.byline', { hasText: /docs\/ops\/refunds\.md · changed \w+ \d+, \d{4}/ }).waitFor();
+    await shop.webview.locator('.facts', { hasText: /docs\/ops\/refunds\.md · changed \w+ \d+, \d{4}/ }).waitFor();
     await shop.page.locator('.sidebar .monaco-list-row.selected', { hasText: 'Refunds' }).waitFor();
     await shop.page.locator('.sidebar .monaco-list-row', { hasText: /^Traps.*deprecated$/ }).waitFor();
     await shop.screenshotThemes('guides-tree', (theme) => shop.webviewHasTheme(theme));
@@ -300,7 +300,7 @@ story('guides in the editor', function () {
     await findTitle('Guides in payments/docs/ops/').waitFor();
     await shop.screenshot('guides-folder');
     await shop.page.keyboard.press('Enter');
-    await shop.webview.locator('.byline', { hasText: 'docs/ops/refunds.md' }).waitFor();
+    await shop.webview.locator('.facts', { hasText: 'docs/ops/refunds.md' }).waitFor();
   });
 
   it('copies a link to a guide, and opens such a link at its section', async () => {
@@ -361,7 +361,7 @@ story('guides in the editor', function () {
     succeeded(await hubCommand(hub.dataDir, 'mirror', `file://${upstream.dir}`, '--guides', '--yes'));
     await search('failed deployment rolled back');
     await findRow('Deploying').click();
-    await shop.webview.locator('.note', { hasText: 'The hub has a later version' }).waitFor();
+    await shop.webview.locator('.notice', { hasText: 'The hub has a later version' }).waitFor();
     await shop.screenshot('guides-later');
     await findLink('Read that version').click();
     await shop.webview.getByText('Never on Fridays.').waitFor();

@@ -129,7 +129,7 @@ story('a repository with ADRs', function () {
     await window.lens('Draft on postgres').waitFor();
     await window.openFile('0001-cron.md');
     await window.lens('Merged · Draft replacement: ADR-4').click();
-    await window.webview.locator('.note').getByRole('link', { name: 'ADR-4: Use timers' }).waitFor();
+    await window.webview.locator('.notice').getByRole('link', { name: 'ADR-4: Use timers' }).waitFor();
     assert.doesNotMatch(await window.webview.locator('body').innerText(), /Retired|Replaced|Restore/);
   });
 
@@ -162,7 +162,7 @@ story('a repository with ADRs', function () {
     upstream.merge({ 'docs/adr/0004-use-timers.md': read('docs/adr/0004-use-timers.md') });
     succeeded(await clone.ctx(['hub', 'mirror', '--now']));
     await window.clickRow(window.viewRow('Feed', 'Retired · Use timers'));
-    await window.webview.locator('.note', { hasText: /Retired\.[^]*Reason: It lost jobs/ }).waitFor();
+    await window.webview.locator('article', { hasText: /Retired\.[^]*Reason: It lost jobs/ }).waitFor();
     assert.doesNotMatch(await window.webview.locator('body').innerText(), /obsolete/i);
     await window.screenshotThemes('records-retired', (theme) => window.webviewHasTheme(theme));
   });
@@ -186,7 +186,7 @@ story('a repository with ADRs', function () {
     await window.input.fill('queue');
     await window.page.locator('.quick-input-list .monaco-list-row', { hasText: /Use a queue.*archived/ }).waitFor();
     await window.page.keyboard.press('Enter');
-    await window.webview.locator('.note', { hasText: 'Its project is archived' }).waitFor();
+    await window.webview.locator('.notice', { hasText: 'Its project is archived' }).waitFor();
     await window.screenshot('archived');
   });
 });

@@ -186,10 +186,10 @@ describe("a record's page", function () {
     await until('the hostile image is shown', () => isLoaded(webview.getByAltText('Hostile')));
     await webview.locator('.diagram img').first().click();
     for (const text of [/^Script/, /Command/])
-      await webview.locator('article p', { hasText: text }).click({ position: { x: 5, y: 5 } });
+      await webview.locator('.text p', { hasText: text }).click({ position: { x: 5, y: 5 } });
     assert.equal(await webview.locator('article :is(script, iframe, link, style, meta, svg, p[style])').count(), 0);
     const links = await webview
-      .locator('article a')
+      .locator('article .text a')
       .evaluateAll((all: { href: string }[]) => all.map(({ href }) => href));
     assert.deepEqual(
       links.map((href) => href.replace(/(?<=^https:).*|\?.*/, '')),

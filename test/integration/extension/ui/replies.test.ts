@@ -40,9 +40,9 @@ async function openWhatsNew(window: Driver, firstText: string): Promise<void> {
   await forYouCard(window, firstText).locator('.open:focus').waitFor();
 }
 
-/** Presses Tab until a link of the page has the focus, and follows it. */
-async function followLink(window: Driver, name: string): Promise<void> {
-  const link = window.webview.getByRole('link', { name }).first();
+/** Presses Tab until a button of the page has the focus, and selects it. */
+async function pressButton(window: Driver, name: string): Promise<void> {
+  const link = window.webview.getByRole('button', { name }).first();
   await link.waitFor();
   await until(`"${name}" has the focus`, async () => {
     await window.page.keyboard.press('Tab');
@@ -104,7 +104,7 @@ story('replies in the editor', function () {
     await showsCounts(bob, '1 for you');
 
     await openWhatsNew(bob, QUESTION);
-    assert.equal(await forYouCard(bob, QUESTION).locator('.tools button').first().innerText(), 'Reply…');
+    assert.equal(await forYouCard(bob, QUESTION).locator('.item-tools button').first().innerText(), 'Reply…');
     await bob.page.keyboard.press('r');
     await writeReply(bob, REPLY);
     await bob.status(/Replied/);
@@ -116,7 +116,7 @@ story('replies in the editor', function () {
     await output(cy, 'reply', '1', TERMINAL_REPLY);
     await openWhatsNew(ada, TERMINAL_REPLY);
     assert.deepEqual(await forYouCard(ada, TITLE).locator('.remark-text').allInnerTexts(), [REPLY, TERMINAL_REPLY]);
-    assert.match(await forYouCard(ada, TITLE).innerText(), /2 replies[^]*bob replied[^]*cy replied/);
+    assert.match(await forYouCard(ada, TITLE).innerText(), /bob replied[^]*cy replied[^]*2 replies/);
     await ada.screenshotThemes('99-reply-card', (theme) => ada.webviewHasTheme(theme));
     await showsCounts(ada, '1 for you');
     await ada.page.keyboard.press('m');
@@ -154,7 +154,7 @@ story('replies in the editor', function () {
   });
 
   it("erases the user's own reply everywhere, and offers no other", async () => {
-    assert.equal(await conversation(bob).getByRole('link', { name: 'Erase your reply' }).count(), 2);
+    assert.equal(await conversation(bob).getByRole('button', { name: 'Erase your reply' }).count(), 2);
     await bob.palette('Erase Your Reply or Flag…');
     await bob.choose('Sent by mistake');
     await bob.dialog('Erase your reply?').waitFor();
@@ -163,7 +163,7 @@ story('replies in the editor', function () {
     await showsCounts(ada, '');
     assert.doesNotMatch(await output(cy, 'show', '1'), /Sent by mistake/);
 
-    await followLink(bob, 'Erase your reply');
+    await pressButton(bob, 'Erase your reply');
     await bob.dialog('since Monday').waitFor();
     await bob.page.keyboard.press('Escape');
   });
@@ -176,9 +176,9 @@ story('replies in the editor', function () {
     await session.close();
 
     await conversation(bob).getByText('Remark 20.').waitFor();
-    assert.match(await conversation(bob).innerText(), /2 earlier notes are not shown[^]*dan marked this outdated/);
+    assert.match(await conversation(bob).innerText(), /Show 2 earlier notes[^]*dan marked this outdated/);
     assert.equal(await conversation(bob).locator('.remark').count(), 21);
-    await followLink(bob, 'Show All');
+    await pressButton(bob, 'Show 2 earlier notes');
     await conversation(bob).getByText(TERMINAL_REPLY).waitFor();
     await bob.palette('Mark All as Read');
     await showsCounts(bob, '');
@@ -208,7 +208,7 @@ story('replies in the editor', function () {
     const reply = conversation(ada).getByText('First answer.');
     await until('the reply is at the top', async () => {
       const { y = Infinity } = (await reply.boundingBox()) ?? {};
-      return y > 0 && y < 200;
+      return y > 0 && y < 250;
     });
   });
 

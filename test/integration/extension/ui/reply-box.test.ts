@@ -148,6 +148,7 @@ story('the reply box', function () {
     await remark('[[[[').waitFor();
     const text = remark('never closed').locator('.remark-text');
     assert.match(await text.innerText(), /<script>[^]*# bob replied[^]*never closed/);
+    assert.doesNotMatch(await text.innerText(), /\[2J/);
     assert.equal(await text.locator('script, img, h1, h2, h3, h4, [id], a[href^="command"]').count(), 0);
 
     await press('Tab');

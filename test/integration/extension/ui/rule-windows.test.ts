@@ -84,7 +84,7 @@ story('rules in each kind of window', function () {
     await window.webview.getByText('1 match in this project').waitFor();
     await window.page.locator('.quick-input-box input:visible').click();
     await window.answer([["Why doesn't this rule apply here?", 'The schema is frozen']]);
-    await window.webview.locator('.note', { hasText: 'The schema is frozen' }).waitFor();
+    await window.webview.locator('.notice', { hasText: 'The schema is frozen' }).waitFor();
     await window.webview.getByText('1 match in this project').waitFor();
     await screenshotPage('off');
     await window.clearToasts();

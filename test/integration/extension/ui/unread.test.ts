@@ -106,7 +106,7 @@ story("a reader's window", function () {
   it("says everything once on a replaced entry's page, whose row isn't unread", async () => {
     await output(team.ada, 'accept', '5');
     pull();
-    await bob.webview.locator('.note', { hasText: 'Replaced' }).waitFor();
+    await bob.webview.locator('.notice', { hasText: 'Replaced' }).waitFor();
     await bob.row('For you').waitFor({ state: 'detached' });
     await bob.webview.getByRole('link', { name: 'Restore…' }).waitFor();
     const text = await bob.webview.locator('body').innerText();

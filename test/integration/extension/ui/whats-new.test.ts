@@ -149,15 +149,18 @@ story("What's New", function () {
     await statusItem().filter({ hasText: '60 unread' }).click();
     await showsItems(60);
     await showsUnread(60);
-    assert.deepEqual(await window.webview.locator('.heading h2').allInnerTexts(), Object.keys(AUTHORS).toReversed());
+    assert.deepEqual(
+      await window.webview.locator('.group-heading h2').allInnerTexts(),
+      Object.keys(AUTHORS).toReversed(),
+    );
     assert.match(
       await items().first().innerText(),
       /at every start \(search-api 0\)\s+Learning #60 · ida · .*\s+About 2%/,
     );
     assert.match(await items('nightly').first().innerText(), /\sWrite one file for each customer\. Read more$/);
-    await items().locator('.hljs-keyword').first().waitFor();
+    await items().locator('.code-keyword').first().waitFor();
     assert.equal(await items('Undo').count(), 12);
-    assert.equal(await items().locator('button:not(.tools *), a[href^="command:ctxHub.markAllRead"]').count(), 0);
+    assert.equal(await items().locator('button:not(.item-tools *), a[href^="command:ctxHub.markAllRead"]').count(), 0);
     await window.screenshotThemes('93-whats-new', async (theme) => {
       await window.webviewHasTheme(theme);
       await group('Unread').hover();
@@ -202,7 +205,7 @@ story("What's New", function () {
     await window.row('Note 2 of platform').waitFor();
     const titles = ['Note 2 of platform', 'Note 1 of platform', 'Screens burn in'];
     const indexes = await Promise.all(titles.map((title) => window.row(title).getAttribute('data-index')));
-    assert.deepEqual(indexes, ['1', '2', '3']);
+    assert.deepEqual(indexes, ['2', '3', '5']);
     await window.screenshotThemes('95-arrivals', (theme) => window.webviewHasTheme(theme));
   });
 

@@ -2,9 +2,10 @@
 
 import assert from 'node:assert/strict';
 import type { Note } from '../../../../core/model/entry/notes';
+import { buildRemark } from '../../../../core/reading/page/build-note';
 import type { ReceivedView } from '../../../../core/reading/view/entry-view';
 import { describeMessage, listUnreadMessages } from '../../../../extension/feed/for-you-notice';
-import { renderConversation } from '../../../../extension/feed/pages/conversation-html';
+import { printHtml } from '../../../support/print-html';
 
 const ENTRY = { origin: 'shop', type: 'decision', id: 'keys', title: 'Rotate keys' } as ReceivedView;
 
@@ -20,9 +21,9 @@ describe('a reply in the editor', () => {
       tooltip: 'notes/a.png',
       readImage: () => assert.fail('The image was read.'),
     };
-    const notes = [toReply('See [the chart](notes/a.png).\n\n![Chart](notes/a.png)')];
+    const reply = toReply('See [the chart](notes/a.png).\n\n![Chart](notes/a.png)');
     const links = { paths: new Map([['notes/a.png', target]]) };
-    const html = renderConversation({ notes, omitted: 0 }, { source: 'web', entry: ENTRY }, 'bob@desk', links);
+    const html = printHtml(buildRemark(reply, { links }).text ?? []);
     assert.match(html, /<a href="command:open"[^>]*>the chart<\/a>/);
     assert.doesNotMatch(html, /<img/);
   });

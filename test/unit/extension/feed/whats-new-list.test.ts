@@ -3,12 +3,14 @@
 import assert from 'node:assert/strict';
 import type { EntryStub } from '../../../../extension/feed/model/feed-rows';
 import type { ForYouView } from '../../../../extension/feed/whats-new/for-you-list';
-import { layOutWhatsNew } from '../../../../extension/feed/whats-new/whats-new-html';
+import { layOutWhatsNew } from '../../../../extension/feed/whats-new/whats-new-layout';
 import {
   WhatsNewList,
   type WhatsNewSource,
   type WhatsNewState,
 } from '../../../../extension/feed/whats-new/whats-new-list';
+
+const toCard = (title: string) => ({ title, facts: [], notices: [], tools: [] });
 
 describe("the What's New list", () => {
   type ForYouCard = ForYouView['cards'][number];
@@ -18,7 +20,7 @@ describe("the What's New list", () => {
 
   const source: WhatsNewSource = {
     listUnread: () => unread,
-    render: (entries) => Promise.resolve(new Map(entries.map(({ key }) => [key, `<p>${key}</p>`]))),
+    render: (entries) => Promise.resolve(new Map(entries.map(({ key }) => [key, toCard(key)]))),
     listRemoved: (entries) => Promise.resolve(entries.filter(({ key }) => removedKeys.has(key))),
   };
   function receive(origin: string, count: number): void {
@@ -72,18 +74,17 @@ describe("the What's New list", () => {
     );
   });
 
-  it("says that the user is caught up only if that is known, and keeps a project's name as text", async () => {
+  it('says that the user is caught up only if that is known', async () => {
     const forYou = { cards: [] as ForYouCard[], restCount: 0 };
     const print = async (notice?: string, project?: string): Promise<string> =>
       JSON.stringify(layOutWhatsNew((await open({ project })).describe(), { forYou, notice, hiddenProjects: [] }));
     assert.match(await print(), /all caught up/);
     assert.doesNotMatch(await print('The hub is unreachable.'), /caught up/);
-    forYou.cards.push({ key: 'flag', html: 'An open flag', isUnread: false });
-    assert.match(await print(), /1 for you<.*For you.*An open flag/);
+    forYou.cards.push({ key: 'flag', card: toCard('An open flag'), isUnread: false });
+    assert.match(await print(), /1 for you".*For you.*An open flag/);
     assert.doesNotMatch(await print(), /caught up|Mark All as Read/);
     forYou.cards.pop();
-    receive('"><i>', 1);
+    receive('shop', 1);
     assert.match(await print(undefined, 'web'), /caught up on web.*Other projects have 1 unread entry/);
-    assert.doesNotMatch((await print()).replaceAll(/"key":"(?:\\.|[^"])*"/g, ''), /<i>/);
   });
 });

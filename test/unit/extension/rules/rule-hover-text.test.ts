@@ -17,7 +17,9 @@ describe("a violation's hover", () => {
     assert.equal(formatRuleHover(rule, false), "Rule from platform. This violation isn't new.");
   });
 
-  it('shows images and command links as text', () => {
-    assert.doesNotMatch(format('a', '![b](https://example.org/b.png) [c](command:ctxHub.newRule)'), /\]\(/);
+  it('loads no image, and shows a command link as text', () => {
+    const hover = format('a', '![b](https://example.org/b.png) [c](command:ctxHub.newRule)');
+    assert.doesNotMatch(hover, /!\[|\]\((?!<https:)/);
+    assert.match(hover, /c \(command:ctxHub\.newRule\)/);
   });
 });

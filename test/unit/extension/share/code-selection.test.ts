@@ -9,7 +9,7 @@ import { parseContext } from '../../../../core/model/context-files/parse';
 import { ENTRY_TYPES, type EntryType } from '../../../../core/model/entry/entry';
 import { getDeclaredStage } from '../../../../core/model/entry/status';
 import { getField } from '../../../../core/model/fields/parse';
-import { layOutEntry } from '../../../../extension/feed/pages/page-markdown';
+import { layOutHeader } from '../../../../extension/feed/pages/page-layout';
 import { addCodeSelection, type CodeSelection } from '../../../../extension/share/code-selection';
 import { insertEntry } from '../../../support/insert-entry';
 
@@ -60,7 +60,7 @@ describe('selected code', () => {
         const content = share(type, select(code), file);
         assert.equal(getField(content, 'about'), '`src/__pay__.go`');
         assert.equal(getDeclaredStage({ content, type }), 'current');
-        const shown = Lexer.lex(layOutEntry({ id: 'a', type, origin: 'shop', content }).body.text);
+        const shown = Lexer.lex(layOutHeader({ id: 'a', type, origin: 'shop', content }, {}, {}).source.text);
         const blocks = shown.filter((token): token is Tokens.Code => token.type === 'code');
         assert.deepEqual(
           blocks.map(({ lang, text }) => [lang, text]),

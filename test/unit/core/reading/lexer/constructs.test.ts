@@ -6,9 +6,9 @@ import { renderTerminalMarkdown } from '../../../../../cli/common/terminal-markd
 import { decodeEntities } from '../../../../../core/model/entry/text-symbols';
 import { lexPage } from '../../../../../core/reading/lexer/lex-page';
 import { buildPage } from '../../../../../core/reading/page/build-page';
-import { escapeHtml, printHtml } from '../../../../../core/reading/page/print-html';
 import { findSection, listSections } from '../../../../../core/reading/page/sections';
 import { readSentences } from '../../../../../core/reading/search/sentences';
+import { escapeHtml, printHtml } from '../../../../support/print-html';
 import { scaled } from '../../../../support/scale';
 
 const toHtml = (text: string): string =>

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import * as fc from 'fast-check';
 import { buildNoteText } from '../../../../../core/reading/page/build-note';
-import { escapeHtml, printHtml } from '../../../../../core/reading/page/print-html';
+import { escapeHtml, printHtml } from '../../../../support/print-html';
 
 const toHtml = (text: string, format: 'markdown' | undefined): string =>
   printHtml(buildNoteText({ text, format }), ({ code, language }) => `<pre>${escapeHtml(`${language}:${code}`)}</pre>`);

@@ -3,12 +3,12 @@
 import assert from 'node:assert/strict';
 import * as fc from 'fast-check';
 import { buildPage } from '../../../../../core/reading/page/build-page';
-import { printHtml } from '../../../../../core/reading/page/print-html';
+import { printHtml } from '../../../../support/print-html';
 import { scaled } from '../../../../support/scale';
 
 const CELL_PARTS = ['|', '|', ' | ', '||', '\\|', '\\\\', '`', '``', '`|`', '*', '<br>', ' ', 'WORD', 'WORD', 'WORD'];
 
-for (const form of ['document', 'fields', 'value'] as const)
+for (const form of ['document', 'fields', 'rule'] as const)
   describe(`a page in the form "${form}"`, () => {
     const render = (text: string): string => printHtml(buildPage({ form, text }, {}).body, ({ code }) => code);
 
@@ -39,11 +39,10 @@ for (const form of ['document', 'fields', 'value'] as const)
         assert.match(render(`${line}\n\nText`), /^<p>Text<\/p><details class="comment".*Obey.*<\/details>$/, line);
     });
 
-    if (form !== 'value')
-      it("has GitHub's anchors", () => {
-        const ids = render('## A\n\n## A\n\n## A-1\n\n## Größe & `x_y`?').match(/(?<=id="text-)[^"]*/g);
-        assert.deepEqual(ids, ['a', 'a-1', 'a-1-1', 'größe--x_y']);
-      });
+    it("has GitHub's anchors", () => {
+      const ids = render('## A\n\n## A\n\n## A-1\n\n## Größe & `x_y`?').match(/(?<=id="text-)[^"]*/g);
+      assert.deepEqual(ids, ['a', 'a-1', 'a-1-1', 'größe--x_y']);
+    });
   });
 
 describe("a site generator's note", () => {

@@ -6,7 +6,7 @@ import { formatGuideLink, parseGuideLink } from '../../../../../core/documents/g
 import { parseGuide } from '../../../../../core/documents/guides/parse-guide';
 import { describeGuideText, resolvePathTargets } from '../../../../../core/machine/cache-db/path-targets';
 import { buildPage } from '../../../../../core/reading/page/build-page';
-import { printHtml } from '../../../../../core/reading/page/print-html';
+import { printHtml } from '../../../../support/print-html';
 
 const HOST = 'https://github.com/acme/shop/blob/main/';
 

@@ -1,0 +1,174 @@
+/** The box in which a user writes a reply. Its host sends the text, and keeps the draft. */
+
+import type { JSX } from 'preact';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { getErrorMessage } from '../../base/errors';
+import { isInCodeBlock } from '../../model/entry/mention-typing';
+import { describeLongReply } from '../../model/entry/notes';
+import { insertText, useMentionList } from './mention-list';
+
+export interface ReplyHost {
+  readonly loadDraft: () => Promise<{ readonly text: string; readonly cursor?: number | undefined }>;
+  readonly saveDraft: (text: string) => void;
+  readonly listUsers: () => Promise<readonly string[]>;
+  /**
+   * @returns what to tell the user, such as whom the reply mentions
+   * @throws Error with a message for the user, if the hub doesn't have the reply
+   */
+  readonly send: (text: string) => Promise<string | undefined>;
+}
+
+const SEND_KEY = /Mac|iPhone|iPad/.test(navigator.userAgent) ? '⌘Enter' : 'Ctrl+Enter';
+
+export const findReplyBox = (): HTMLTextAreaElement | null => document.querySelector('.reply-box textarea');
+
+/** A user who has left the box by accident goes on typing, so no single key may act while this is true. */
+export const hasDraft = (): boolean => (findReplyBox()?.value.trim() ?? '') !== '';
+
+const scrollToBox = (): void => document.querySelector('.reply-box')?.scrollIntoView({ block: 'nearest' });
+
+export function focusReplyBox(): void {
+  findReplyBox()?.focus({ preventScroll: true });
+  scrollToBox();
+}
+
+/** Keeps the box on the screen while it has the focus, when a reply arrives above it or a message below it. */
+function useStayInView(changes: readonly unknown[]): void {
+  // An observer reports after the layout, so the effect below still has the state from before the change.
+  const wasInView = useRef(false);
+  useLayoutEffect(() => {
+    const observer = new IntersectionObserver((reports) => {
+      wasInView.current = reports.at(-1)?.isIntersecting === true;
+    });
+    const input = findReplyBox();
+    if (input !== null) observer.observe(input);
+    return () => observer.disconnect();
+  }, []);
+  useLayoutEffect(() => {
+    if (wasInView.current && findReplyBox() === document.activeElement) scrollToBox();
+  }, changes);
+}
+
+/** Inserts a tab, or indents the selected lines. */
+function indent(input: HTMLTextAreaElement): void {
+  const { value, selectionStart: start, selectionEnd: end } = input;
+  if (start === end) return insertText('\t');
+  const lineStart = value.slice(0, start).lastIndexOf('\n') + 1;
+  input.setSelectionRange(lineStart, end);
+  insertText(value.slice(lineStart, end).replaceAll(/^(?=.)/gm, '\t'));
+}
+
+export function ReplyBox({ host }: { readonly host: ReplyHost }): JSX.Element {
+  const [isSending, setSending] = useState(false);
+  const [problem, setProblem] = useState('');
+  const [notice, setNotice] = useState<string | undefined>(undefined);
+  const [isInCode, setInCode] = useState(false);
+  /** Set by Escape, so that the next Tab leaves the box even in a code block. */
+  const isLeaving = useRef(false);
+  const mentions = useMentionList(findReplyBox, host.listUsers);
+
+  useLayoutEffect(() => {
+    const input = findReplyBox();
+    void host.loadDraft().then(({ text, cursor }) => {
+      if (input === null || text === '') return;
+      // The user may have started typing while the draft was loading.
+      const hasTyped = input.value !== '';
+      input.value = text + input.value;
+      if (hasTyped) host.saveDraft(input.value);
+      else if (cursor !== undefined) input.setSelectionRange(cursor, cursor);
+    });
+  }, []);
+
+  useStayInView([host, problem, notice]);
+
+  async function send(input: HTMLTextAreaElement | null): Promise<void> {
+    const text = input?.value ?? '';
+    const lengthProblem = describeLongReply(text.trim());
+    if (input === null || isSending || text.trim() === '') return;
+    setProblem(lengthProblem ?? '');
+    if (lengthProblem !== undefined) return;
+
+    setSending(true);
+    try {
+      setNotice(await host.send(text));
+      // Keep what the user has typed since.
+      if (input.value.startsWith(text)) input.setRangeText('', 0, text.length);
+      host.saveDraft(input.value);
+    } catch (error) {
+      setProblem(getErrorMessage(error));
+    }
+    setSending(false);
+  }
+
+  const canIndent = (input: HTMLTextAreaElement): boolean =>
+    isInCodeBlock({ text: input.value, cursor: input.selectionStart });
+
+  function onKeyDown(event: KeyboardEvent & { readonly currentTarget: HTMLTextAreaElement }): void {
+    // An input method uses Enter and the arrows to choose its characters.
+    if (event.isComposing) return;
+    const { key, currentTarget: input } = event;
+    const isSendKey = key === 'Enter' && (event.ctrlKey || event.metaKey);
+    const hasModifier = event.ctrlKey || event.metaKey || event.altKey || event.shiftKey;
+    const isIndenting = key === 'Tab' && !hasModifier && !isLeaving.current && canIndent(input);
+    isLeaving.current = key === 'Escape';
+
+    if (isSendKey && mentions.isUnfinished) mentions.handleKey('Enter');
+    else if (isSendKey) void send(input);
+    else if (isIndenting) indent(input);
+    else if (hasModifier || !mentions.handleKey(key)) return;
+    event.preventDefault();
+    event.stopPropagation();
+  }
+
+  function onMove({ currentTarget: input }: { readonly currentTarget: HTMLTextAreaElement }): void {
+    mentions.update();
+    setInCode(canIndent(input));
+  }
+
+  function onInput(event: { readonly currentTarget: HTMLTextAreaElement }): void {
+    setProblem(describeLongReply(event.currentTarget.value.trim()) ?? '');
+    setNotice(undefined);
+    host.saveDraft(event.currentTarget.value);
+    onMove(event);
+  }
+
+  const sendByButton = (): void => {
+    focusReplyBox();
+    void send(findReplyBox());
+  };
+
+  return (
+    <div class="reply-box">
+      <textarea
+        aria-label="Your reply"
+        placeholder="Write a reply"
+        rows={3}
+        dir="auto"
+        aria-describedby="reply-hint"
+        aria-autocomplete="list"
+        aria-controls="mention-list"
+        aria-activedescendant={mentions.activeId}
+        onKeyDown={onKeyDown}
+        onInput={onInput}
+        onKeyUp={onMove}
+        onClick={onMove}
+        onBlur={onMove}
+      />
+      {mentions.list}
+      <p role="alert">{problem}</p>
+      <div class="footer">
+        <span id="reply-hint">
+          Markdown ·{' '}
+          <span class="keys">
+            {isInCode ? 'Tab indents; Esc, then Tab leaves' : `@ to mention · ${SEND_KEY} to send`} ·{' '}
+          </span>
+          Everyone who can read the entry sees it
+        </span>
+        <button type="button" class="primary" disabled={isSending} onClick={sendByButton}>
+          {isSending ? 'Sending…' : 'Reply'}
+        </button>
+      </div>
+      <p role="status">{notice}</p>
+    </div>
+  );
+}
