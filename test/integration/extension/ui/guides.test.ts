@@ -123,7 +123,7 @@ story('guides in the editor', function () {
   async function readTabs(): Promise<string> {
     return shop.page.evaluate<string>(`[...document.querySelectorAll('.tab')].map((tab) =>
       (tab.matches('.active') ? '*' : '') + (tab.querySelector('.italic') ? '~' : '') + tab.querySelector('.label-name').textContent
-    ).join(', ')`);
+    ).join(', ').replaceAll('.md', '')`);
   }
 
   async function waitForTabs(tabs: string): Promise<void> {

@@ -183,6 +183,7 @@ describe("a record's page", function () {
     await openRecord('Trust nothing');
     await webview.locator('.diagram').last().locator('.diagram-error').waitFor();
     await until('the hostile diagram is drawn', () => isLoaded(webview.locator('.diagram img').first()));
+    await webview.getByAltText('Hostile').scrollIntoViewIfNeeded();
     await until('the hostile image is shown', () => isLoaded(webview.getByAltText('Hostile')));
     await webview.locator('.diagram img').first().click();
     for (const text of [/^Script/, /Command/])

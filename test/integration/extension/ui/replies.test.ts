@@ -169,6 +169,11 @@ story('replies in the editor', function () {
   });
 
   it('shows the newest 20 notes and an older open flag, and the rest on request', async () => {
+    // A page keeps the reply that it opened at, and so all later ones.
+    await bob.palette('Close All Editors', 'View');
+    await bob.palette('Focus on Feed View');
+    await bob.row(TITLE).click();
+    await conversation(bob).getByText(TERMINAL_REPLY).waitFor();
     await output(dan, 'flag', '1', 'outdated', 'We rotate weekly now.');
     const { origin, type, id } = logEntries(hub.dataDir)[0] ?? assert.fail();
     const session = await openSession({ address: hub.address, token: (await registerClient(hub, 'api')).token });

@@ -17,7 +17,8 @@ import { writeFiles } from '../../../../support/rule-project';
 
 function createRepository(files: Record<string, string>): CliProject {
   const project = projectAt(tempDir());
-  git(project, 'init', '-q');
+  // Only a branch that has its own file can be damaged alone.
+  git(project, '-c', 'init.defaultRefFormat=files', 'init', '-q');
   writeFiles(project, files);
   commit(project);
   return project;
