@@ -815,12 +815,12 @@ export const mutants = [
   {
     name: "What's New: says that the user is caught up beside an open flag",
     tests: ['test/unit/extension/feed/whats-new-list.test.ts'],
-    edits: [['layOutWhatsNew', 'isEmpty && !hasForYou', 'isEmpty']],
+    edits: [['layOutWhatsNew', 'groups.length === 0', 'groups.length <= 1']],
   },
   {
     name: "What's New: keeps a retracted entry",
     tests: ['test/unit/extension/feed/whats-new-list.test.ts'],
-    edits: [['WhatsNewList.dropRemoved', 'this.htmlByKey.delete(key)', 'void key']],
+    edits: [['WhatsNewList.dropRemoved', 'this.cardsByKey.delete(key)', 'void key']],
   },
   {
     name: "document: takes a repository's file for one that Share publishes at once",

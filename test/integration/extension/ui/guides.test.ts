@@ -231,8 +231,9 @@ story('guides in the editor', function () {
     await shop.palette('Manage Workspace Trust', 'Workspaces');
     const trustButton = shop.trustPage.locator('.monaco-button', { hasText: /^Trust$/ });
     await trustButton.click();
+    await trustButton.waitFor({ state: 'detached' });
+    await shop.page.keyboard.press('Escape');
     await shop.connected();
-    await shop.palette('Close All Editors', 'View');
     const payments = newUpstream('payments', createPaymentsFiles(`https://${hub.address}/trap`));
     succeeded(await hubCommand(hub.dataDir, 'mirror', `file://${payments.dir}`, '--guides', '--images', '--yes'));
     await search('failed soak');

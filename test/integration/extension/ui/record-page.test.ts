@@ -190,7 +190,7 @@ describe("a record's page", function () {
       await webview.locator('.text p', { hasText: text }).click({ position: { x: 5, y: 5 } });
     assert.equal(await webview.locator('article :is(script, iframe, link, style, meta, svg, p[style])').count(), 0);
     const links = await webview
-      .locator('article .text a')
+      .locator('article .text a:not(.front-matter a)')
       .evaluateAll((all: { href: string }[]) => all.map(({ href }) => href));
     assert.deepEqual(
       links.map((href) => href.replace(/(?<=^https:).*|\?.*/, '')),
