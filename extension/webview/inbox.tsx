@@ -59,7 +59,7 @@ export function Inbox({
         <span class="muted" role="status" title={summary}>
           {summary}
         </span>
-        {/* Undo is away from the other buttons, so that a double click on one of them can't select it. */}
+        {/* Undo is kept apart from the other buttons, so that a double click on one of them can't hit it. */}
         {canUndo && <ActionButton button={{ title: 'Undo', action: 'undo' }} onAction={onAction} />}
         <span class="space" />
         {buttons.map((button) => (

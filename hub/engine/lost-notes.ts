@@ -1,5 +1,5 @@
 /**
- * The notes that the audit log has, and that the log has lost. The hub takes back only these, because it can't tell
+ * Notes that are in the audit log but missing from the log. The hub accepts only these again, because it can't tell
  * whether any others were erased. The list is a shared item, so it reaches every node of a later cluster.
  */
 

@@ -401,7 +401,7 @@ export const describeSecrets = (secrets: readonly FoundSecret[]): string =>
     .map(([kind, group]) => `${kind} on ${formatLineNumbers(group.map(({ line }) => line))}`)
     .join(', and ');
 
-/** Stands in for a title in a message, because screens, terminals and CI servers keep what they are given. */
+/** Hides a title that contains a secret, because messages end up in terminals and CI logs. */
 export const hideSecretTitle = (title: string): string =>
   findSecret(title) === undefined ? title : '(a title that contains a secret)';
 

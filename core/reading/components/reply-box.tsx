@@ -22,7 +22,7 @@ const SEND_KEY = /Mac|iPhone|iPad/.test(navigator.userAgent) ? '⌘Enter' : 'Ctr
 
 export const findReplyBox = (): HTMLTextAreaElement | null => document.querySelector('.reply-box textarea');
 
-/** A user who has left the box by accident goes on typing, so no single key may act while this is true. */
+/** Single-key shortcuts are off while this is true, because the user may have left the box by accident. */
 export const hasDraft = (): boolean => (findReplyBox()?.value.trim() ?? '') !== '';
 
 const scrollToBox = (): void => document.querySelector('.reply-box')?.scrollIntoView({ block: 'nearest' });

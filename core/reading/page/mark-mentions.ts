@@ -10,8 +10,12 @@ export interface PageMentions {
   readonly askedName?: string | undefined;
 }
 
-/** Takes a path along, so that `@ada/cli` isn't `@ada`. */
-const AT_WORD = /((?<![\w.])[@\uFF20\uFE6B][\p{L}\p{M}\p{N}](?:[\p{L}\p{M}\p{N}._/-]{0,98}[\p{L}\p{M}\p{N}])?)/u;
+/** An `@`, or its wide or small form, that isn't inside a word or an email address. */
+const AT_SIGN = String.raw`(?<![\w.])[@\uFF20\uFE6B]`;
+const LETTER_OR_DIGIT = String.raw`\p{L}\p{M}\p{N}`;
+/** Includes a path, so that `@ada/cli` isn't `@ada`, but no punctuation at its end. */
+const NAME = `[${LETTER_OR_DIGIT}](?:[${LETTER_OR_DIGIT}._/-]{0,98}[${LETTER_OR_DIGIT}])?`;
+const AT_WORD = new RegExp(`(${AT_SIGN}${NAME})`, 'u');
 
 export function markMentions(text: string, { mentions, askedName }: PageMentions): PageNode {
   if (mentions === undefined || mentions.size === 0) return text;

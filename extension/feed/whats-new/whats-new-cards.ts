@@ -80,7 +80,7 @@ function listCardNotes({ replies = [], mentions = [], concern }: EntryRow): Note
   return [...new Map(notes.map((note) => [note.sequence, note])).values()].sort((a, b) => a.sequence - b.sequence);
 }
 
-/** Stands in for an entry that couldn't be laid out, so that the other cards still appear. */
+/** A placeholder for an entry that couldn't be laid out, so that the other cards still appear. */
 const describeFailure = (row: EntryRow, error: unknown): Omit<CardData, 'tools'> => ({
   href: buildActionHref('open', row),
   title: escapeLine(row.entry.title),

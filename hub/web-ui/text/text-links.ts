@@ -14,7 +14,7 @@ import { entryHref, entryPage } from '../state/state';
 export const buildEntryHref = ({ sequence, title }: Pick<EntryLink, 'sequence' | 'title'>): PageNode =>
   buildHref(entryHref(sequence), element('bdi', {}, title));
 
-/** Stands in for a text until the code that reads Markdown has loaded. */
+/** Shows a text unformatted until the Markdown parser has loaded. */
 export const buildUnformatted = (text: string): PageText => ({
   isDocument: false,
   outline: [],
