@@ -27,7 +27,8 @@ import { FeedController } from './feed/feed-controller';
 import { FeedView } from './feed/feed-view';
 import { OpenPages } from './feed/open-pages';
 import { selectOpenEntry } from './feed/open-selection';
-import { providePages } from './feed/pages/page-editor';
+import { provideEntryPages } from './feed/pages/entry-renderer';
+import { provideGuidePages } from './feed/pages/guide-renderer';
 import { ProjectsView } from './feed/projects-view';
 import { watchDocuments } from './feed/rows/document-items';
 import { type MenuManifest, RowActions } from './feed/rows/row-actions';
@@ -225,7 +226,8 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
     watchSetupStep(projects, hub),
     pages,
     whatsNew,
-    providePages({ projects, view }, context.extensionUri),
+    provideEntryPages({ projects, view }, vscode.Uri.joinPath(context.extensionUri, 'dist')),
+    provideGuidePages(projects, vscode.Uri.joinPath(context.extensionUri, 'dist')),
     serveReplyBoxes(app),
     provideVersionDocuments(projects),
     provideWritingView(),

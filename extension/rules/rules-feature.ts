@@ -15,7 +15,7 @@ import { ActiveFile } from './active-file';
 import { RuleOperationsClient } from './operations-client';
 import { PromptPage } from './prompt-page';
 import { provideRuleHover } from './rule-hover';
-import { RulePages } from './rule-pages';
+import { provideRulePages } from './rule-pages';
 import { RulesView } from './rules-view';
 import { provideShareLens, trackActiveRuleFile } from './share-lens';
 import { ThisFile } from './this-file';
@@ -52,7 +52,7 @@ export function createRulesFeature(
   subscriptions.push(
     promptPage,
     languageService.onDidChangeRules((root) => workspace.reload(root)),
-    new RulePages(services, workspace).register(),
+    provideRulePages(services, workspace),
     provideRuleHover(operations),
     workspace,
     activeFile,

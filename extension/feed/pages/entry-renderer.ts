@@ -26,7 +26,7 @@ import { formatLabeledTitle } from '../../../core/reading/code-links/link-text';
 import { withoutImage } from '../../../core/reading/page/links';
 import { mayHaveImage } from '../../../core/reading/page/list-images';
 import { markMentions } from '../../../core/reading/page/mark-mentions';
-import { type ArticleData, buildHref, type CardData } from '../../../core/reading/page/page-data';
+import { buildHref, type CardData } from '../../../core/reading/page/page-data';
 import { element, type PageNode } from '../../../core/reading/page/tree';
 import { extractSummary } from '../../../core/reading/search/excerpts';
 import type { EntryView, ReceivedView } from '../../../core/reading/view/entry-view';
@@ -38,14 +38,15 @@ import { readAccess } from '../../project/query-access';
 import { listStageActions } from '../entries/entry-actions';
 import { awaitsShare, findOpenChange, hasUnsentText } from '../entries/entry-page';
 import { loadPages, type ReadEntry, readEntry, type ReadingProject } from '../entries/entry-reader';
-import { MISSING_ENTRY_MESSAGE, parseEntryUri } from '../entries/entry-uri';
+import { ENTRY_PAGE_EDITOR, MISSING_ENTRY_MESSAGE, parseEntryUri } from '../entries/entry-uri';
 import { type CitingFiles, findCitingFiles } from './citing-files';
 import { toHoverMarkdown } from './hover-markdown';
 import { HubImages } from './hub-images';
 import { describeListedChange } from './listed-change';
-import { type ConversationPlace, loadConversation, type PageServices } from './load-conversation';
+import { type ConversationPlace, loadConversation, onDidChangeQuestions, type PageServices } from './load-conversation';
+import { type OpenPage, type PageContent, type PageLoader, providePages } from './page-editor';
 import { buildEntryText, layOutEntry, layOutHeader, type PageExtras } from './page-layout';
-import { buildActionHref, ACTION_TITLES, toFileHref } from './page-links';
+import { buildActionHref, ACTION_TITLES, PAGE_COMMANDS, toFileHref } from './page-links';
 import type { EntryLinks, LinkedEntry } from './page-sections';
 import { SlowLookup } from './slow-lookup';
 import { createMentionFinder, toPathLinks } from './text-links';
@@ -58,21 +59,6 @@ const PAGES_WAIT_MS = 1_000;
 /** In a list, a text that exceeds this length or the number of lines below is replaced with a summary. */
 const MAX_LISTED_LENGTH = 1_200;
 const MAX_LISTED_LINES = 24;
-
-export interface PageContent {
-  /** An entry's title as it is written, for its tab. */
-  readonly title?: string;
-  readonly article: ArticleData;
-  /** The text in which to look for a heading. */
-  readonly markdown: string;
-}
-
-export interface PageLoader {
-  /** @returns the page, or the reason why there is none */
-  load(place: ConversationPlace | undefined): Promise<PageContent | string>;
-  /** Makes the next load look again for what is slow to find. */
-  invalidate(): void;
-}
 
 /** What takes a while to load. The page appears without it, and is drawn again when it arrives. */
 interface SlowParts {
@@ -397,7 +383,7 @@ export async function layOutCard(
   };
 }
 
-export function createEntryLoader(services: PageServices, uri: vscode.Uri, redraw: () => void): PageLoader {
+export function createEntryLoader(services: PageServices, { uri, redraw }: Omit<OpenPage, 'panel'>): PageLoader {
   const slow: SlowParts = {
     citing: new SlowLookup(CITING_WAIT_MS, redraw),
     pages: new SlowLookup(PAGES_WAIT_MS, redraw),
@@ -414,5 +400,19 @@ export function createEntryLoader(services: PageServices, uri: vscode.Uri, redra
       slow.pages.invalidate();
       slow.images.invalidate();
     },
+    subscriptions: [
+      services.projects.onFeedEvent(redraw),
+      services.projects.onDidChange(redraw),
+      onDidChangeQuestions(services, uri, redraw),
+    ],
   };
 }
+
+export const provideEntryPages = (services: PageServices, dist: vscode.Uri): vscode.Disposable =>
+  providePages({
+    editor: ENTRY_PAGE_EDITOR,
+    noun: 'entry',
+    commands: PAGE_COMMANDS,
+    dist,
+    createLoader: (page) => createEntryLoader(services, page),
+  });

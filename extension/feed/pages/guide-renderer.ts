@@ -1,6 +1,6 @@
 /** Describes a guide for its page. This machine keeps no copy of another project's guide, so each page asks the hub. */
 
-import type * as vscode from 'vscode';
+import * as vscode from 'vscode';
 import { HubError, onHubError } from '../../../core/base/errors';
 import type { Catalog } from '../../../core/client/catalog/catalog';
 import { findLaterVersion, findSourceUrl, loadCheckoutPages } from '../../../core/client/catalog/guide-pages';
@@ -14,17 +14,17 @@ import type { EntryView } from '../../../core/reading/view/entry-view';
 import type { WorkspaceProjects } from '../../project/projects';
 import { readAccess } from '../../project/query-access';
 import { findReader } from '../entries/entry-reader';
-import type { PageLoader } from './entry-renderer';
-import { type GuideAddress, parseGuideUri } from './guide-uri';
+import { GUIDE_PAGE_EDITOR, type GuideAddress, parseGuideUri } from './guide-uri';
 import { HubImages } from './hub-images';
-import type { PageServices } from './load-conversation';
+import { type OpenPage, type PageLoader, providePages } from './page-editor';
 import { layOutGuide } from './page-layout';
-import { buildGuideHref, toFileHref } from './page-links';
+import { buildGuideHref, PAGE_COMMANDS, toFileHref } from './page-links';
 import { SlowLookup } from './slow-lookup';
 import { createMentionFinder, toPathLinks } from './text-links';
 
 export const MISSING_GUIDE_MESSAGE = "This guide doesn't exist, or you don't have access to it.";
 const LATER_VERSION_WAIT_MS = 300;
+const POLL_MS = 15_000;
 
 /**
  * @returns undefined if it doesn't exist
@@ -68,12 +68,25 @@ async function loadLinkedGuide(projects: WorkspaceProjects, address: GuideAddres
   return { ...found, page, targets, citable: await listCitable(catalog, guide) };
 }
 
-export function createGuideLoader({ projects }: PageServices, uri: vscode.Uri, redraw: () => void): PageLoader {
+function createGuideLoader(projects: WorkspaceProjects, { uri, panel, redraw }: OpenPage): PageLoader {
   const address = parseGuideUri(uri);
   const laterVersion = new SlowLookup<GuideView | undefined>(LATER_VERSION_WAIT_MS, redraw);
   const images = new HubImages(redraw);
   let loaded: Awaited<ReturnType<typeof loadLinkedGuide>>;
   let isStale = true;
+
+  function invalidate(): void {
+    isStale = true;
+    laterVersion.invalidate();
+    images.invalidate();
+  }
+
+  // A guide is never in the feed, so nothing says that it has changed.
+  const poll = setInterval(() => {
+    if (!panel.visible || !vscode.window.state.focused) return;
+    invalidate();
+    redraw();
+  }, POLL_MS);
 
   return {
     async load(place) {
@@ -102,11 +115,16 @@ export function createGuideLoader({ projects }: PageServices, uri: vscode.Uri, r
       });
       return { article, markdown: guide.document };
     },
-
-    invalidate() {
-      isStale = true;
-      laterVersion.invalidate();
-      images.invalidate();
-    },
+    invalidate,
+    subscriptions: [new vscode.Disposable(() => clearInterval(poll))],
   };
 }
+
+export const provideGuidePages = (projects: WorkspaceProjects, dist: vscode.Uri): vscode.Disposable =>
+  providePages({
+    editor: GUIDE_PAGE_EDITOR,
+    noun: 'guide',
+    commands: PAGE_COMMANDS,
+    dist,
+    createLoader: (page) => createGuideLoader(projects, page),
+  });

@@ -1,5 +1,6 @@
 /** Loads the conversation for the page of an entry or a shared rule. */
 
+import type * as vscode from 'vscode';
 import { onHubError } from '../../../core/base/errors';
 import { readConnection } from '../../../core/client/state/connection-file';
 import type { PagePlace } from '../../../core/documents/guides/guide';
@@ -13,6 +14,7 @@ import type { ReceivedView } from '../../../core/reading/view/entry-view';
 import type { WorkspaceProjects } from '../../project/projects';
 import type { SourceId } from '../entries/entry-actions';
 import type { ReadingProject } from '../entries/entry-reader';
+import { parseEntryUri } from '../entries/entry-uri';
 
 export interface ConversationPlace extends PagePlace {
   /** Set once the user has asked for more than the newest notes. */
@@ -31,6 +33,17 @@ export interface PageServices {
     /** Fires when the open mentions may have changed. */
     readonly onDidDraw: (listener: () => void) => { dispose(): unknown };
   };
+}
+
+/** Calls back when a question on a page's entry starts or stops waiting, as it does with Done and Undo. */
+export function onDidChangeQuestions({ view }: PageServices, uri: vscode.Uri, listener: () => void): vscode.Disposable {
+  const address = parseEntryUri(uri);
+  const countOpen = (): number | undefined => address && view.model.findOpenMentions(address.source, address).length;
+  let lastCount = countOpen();
+  return view.onDidDraw(() => {
+    if (countOpen() !== lastCount) listener();
+    lastCount = countOpen();
+  });
 }
 
 /** Returns the name under which a project's user writes notes. */

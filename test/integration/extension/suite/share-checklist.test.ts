@@ -243,8 +243,10 @@ story('capturing and sharing entries', () => {
     );
     const [hit] = await app.openCatalog().search(parseQuery('UTC everywhere'), { limit: 1 });
     const uri = entryUri(root, { ...(hit ?? assert.fail()).entry, origin: app.origin });
-    const view = { model: { findOpenMentions: () => [] }, onDidDraw: () => assert.fail() };
-    const page = await createEntryLoader({ projects, view }, uri, () => undefined).load(undefined);
+    const view = { model: { findOpenMentions: () => [] }, onDidDraw: () => vscode.Disposable.from() };
+    const loader = createEntryLoader({ projects, view }, { uri, redraw: () => undefined });
+    const page = await loader.load(undefined);
+    vscode.Disposable.from(...loader.subscriptions).dispose();
     const { title, actions = [] } = typeof page === 'string' ? assert.fail(page) : page.article;
     assert.equal(printText(title), 'Use UTC everywhere');
     assert.match(printText(actions), /^Share.*Edit/);
