@@ -57,6 +57,8 @@ export const UNAVAILABLE = 503;
 const TIMEOUT_MS = 30_000;
 
 let pendingCount = 0;
+/** How many requests have got no answer. One that was sent before the last of them doesn't show that the hub is back. */
+let failureCount = 0;
 
 /** Shows a bar at the top of the window while a request is on its way. */
 function countPending(change: 1 | -1): void {
@@ -76,6 +78,7 @@ export async function getJson<T>(
 ): Promise<T | null | undefined> {
   countPending(1);
   const erasuresBefore = erasureCount;
+  const failuresBefore = failureCount;
   try {
     const signals = [AbortSignal.timeout(TIMEOUT_MS), ...(signal ? [signal] : [])];
     const response = await fetchFromHub(path, { signal: AbortSignal.any(signals) });
@@ -87,7 +90,7 @@ export async function getJson<T>(
     const problem = response.ok || isDenied || response.status === NOT_FOUND ? undefined : body.error.message;
     if (erasureCount !== erasuresBefore) return await getJson(path, signal, onNotFound);
 
-    isOffline.value = false;
+    if (failureCount === failuresBefore) isOffline.value = false;
     // A node that is past `--max-auth-age` sends this error without the header.
     isBehind.value = response.headers.has(BEHIND_HEADER) || (problem !== undefined && body.error.code === 'no_leader');
     if (response.ok) return body;
@@ -98,6 +101,7 @@ export async function getJson<T>(
     loadError.value = problem;
   } catch {
     if (signal?.aborted === true) return undefined;
+    failureCount++;
     isOffline.value = true;
   } finally {
     countPending(-1);

@@ -226,6 +226,24 @@ describe('an open page in the web UI', function () {
     await page.locator('tr', { hasText: 'depot' }).waitFor();
   });
 
+  it('still states an outage after the late answer to an earlier request', async () => {
+    const page = await open('/?list=all');
+    const earlier = Promise.withResolvers<Route>();
+    await page.route('**/v1/**', (route) => route.fulfill({ status: 502, body: 'Bad Gateway' }));
+    // The page would otherwise check on the hub, and state the outage again.
+    await page.route('**/v1/page/sign-in', () => undefined);
+    await page.route('**/v1/projects/depot', earlier.resolve);
+    await go(page, '/projects/depot');
+    const route = await earlier.promise;
+    await go(page, '/projects');
+    await page.getByText(OUTAGE).waitFor();
+
+    await route.continue();
+    await (await route.request().response())?.finished();
+    await page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))));
+    assert.equal(await page.getByText(OUTAGE).count(), 1);
+  });
+
   it('says once that the hub is down, on any page, and loads when it is back', async () => {
     const shownUrl = await share('shown', 'Keep the lights on\n\nAll night.');
     const url = await share('unseen', 'Buy candles\n\nJust in case.');
