@@ -16,7 +16,7 @@ function BrowserSignIn({ sso_url, links }: SignInOptions): JSX.Element | null {
   if (sso_url !== undefined) {
     const href = `${sso_url}?next=${encodeURIComponent(location.pathname + location.search)}`;
     return (
-      <button type="button" class="main" onClick={() => location.assign(href)}>
+      <button type="button" class="primary" onClick={() => location.assign(href)}>
         Continue with single sign-on
       </button>
     );
@@ -66,7 +66,7 @@ export function LinkScreen({
     <main class="center">
       <h1>You’re invited to {location.hostname}</h1>
       <p>Read, search and discuss your team’s decisions. This link works once, in one browser.</p>
-      <button type="button" class="main" onClick={send}>
+      <button type="button" class="primary" onClick={send}>
         {isSending.value ? 'Signing in…' : 'Sign in'}
       </button>
     </main>
@@ -98,7 +98,7 @@ function CodeForm({ command, onSignedIn }: { readonly command: string; readonly 
       >
         <label for="code">Or enter the code it prints:</label>
         <input id="code" ref={codeInput} autocomplete="one-time-code" spellcheck={false} maxLength={20} required />
-        <button type="submit" class="main">
+        <button type="submit" class="primary">
           Sign in
         </button>
       </form>
@@ -159,7 +159,7 @@ export function SignOutButton(): JSX.Element {
         <p>To sign in again, you’ll need a new link from a hub operator.</p>
         <div class="buttons">
           <CloseButton>Cancel</CloseButton>
-          <button type="button" class="main" onClick={() => void send()}>
+          <button type="button" class="primary" onClick={() => void send()}>
             Sign out
           </button>
         </div>

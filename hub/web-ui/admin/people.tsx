@@ -308,7 +308,7 @@ export function PeopleSection({
           </label>
         )}
         {isSignInRequired === true ? null : (
-          <button type="button" class="main" onClick={() => (state.dialog.value = <InviteDialog />)}>
+          <button type="button" class="primary" onClick={() => (state.dialog.value = <InviteDialog />)}>
             Invite…
           </button>
         )}

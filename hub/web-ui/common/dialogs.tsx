@@ -58,7 +58,7 @@ export function ConfirmDialog({ title, verb, send, children }: RenderableProps<C
           <p role="alert">{errorMessage.value}</p>
           <div class="buttons">
             <CloseButton>Cancel</CloseButton>
-            <button type="submit" class="main" disabled={isBusy.value}>
+            <button type="submit" class="primary" disabled={isBusy.value}>
               {verb}
             </button>
           </div>

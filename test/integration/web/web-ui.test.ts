@@ -415,7 +415,7 @@ describe('the web UI', () => {
     await page.getByRole('button', { name: button }).click();
     const dialog = page.getByRole('dialog');
     await fill(dialog);
-    await dialog.locator('button.main').click();
+    await dialog.locator('button.primary').click();
     await dialog.getByRole('status').waitFor();
     return dialog;
   }
