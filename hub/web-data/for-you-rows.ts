@@ -21,6 +21,8 @@ const MAX_LISTED_ITEMS = 100;
 interface Item extends MentionId {
   readonly entry: ReceivedView;
   readonly isMention: boolean;
+  /** A flag waits for its answer, whether or not it was read. */
+  readonly isFlag?: boolean;
   /** Set for a mention in the entry's text. */
   readonly name?: string | undefined;
   readonly isRead?: boolean | undefined;
@@ -41,7 +43,8 @@ const toIds = (items: readonly Item[]): MentionId[] =>
 /** @param items an entry's, oldest first. A question is quoted even if other replies have followed it. */
 function toRow(key: string, items: readonly Item[], newest: Item): ForYouRow {
   const mentions = items.filter(({ isMention }) => isMention);
-  const { entry, summary, getQuote, sequence, name } = mentions.at(-1) ?? newest;
+  const quoted = mentions.at(-1) ?? items.findLast(({ isRead }) => isRead !== true) ?? newest;
+  const { entry, summary, getQuote, sequence, name } = quoted;
   const otherUnread = items.filter((item) => item.isRead !== true && item.sequence !== sequence);
   const otherCount = mentions.length === 0 ? 0 : new Set(otherUnread.map((item) => item.sequence)).size;
   return {
@@ -54,8 +57,11 @@ function toRow(key: string, items: readonly Item[], newest: Item): ForYouRow {
     // Done also reads these.
     summary: otherCount === 0 ? summary : `${summary} (and ${pluralize(otherCount, 'more unread note')})`,
     quote: getQuote(),
-    ...(name === undefined ? { note: sequence } : { name }),
+    // A page has its flags at the top.
+    note: name === undefined && quoted.isFlag !== true ? sequence : undefined,
+    name,
     mentions: toIds(mentions),
+    flagged: items.some(({ isFlag }) => isFlag) || undefined,
   };
 }
 
@@ -65,8 +71,10 @@ export function listForYouRows(
   recipient: Recipient,
   nowMs: number,
 ): Omit<ForYouList, 'incomplete'> {
-  const { mentioned, replied, answers } = selectForYou(sql, entries, recipient, {
+  const { mentioned, replied, answers, flags } = selectForYou(sql, entries, recipient, {
     nowMs,
+    // A browser is in no project.
+    project: '',
     replyRange: { afterSequence: 0, since: getOldestMentionTime(nowMs) },
     isSelected: () => true,
     limit: MAX_ENTRIES + 1,
@@ -75,6 +83,9 @@ export function listForYouRows(
   const notes = [
     ...replied.flatMap(({ entry, replies }) => replies.slice(-MAX_LISTED_ITEMS).map((reply) => ({ ...reply, entry }))),
     ...answers.map((answer) => ({ ...answer, kind: 'unflagged' as const, text: answer.note })),
+    ...flags
+      .slice(0, MAX_ENTRIES)
+      .flatMap((entry) => entry.notes.map((flag) => ({ ...flag, entry, isFlag: true, isRead: true }))),
   ];
   const allItems: Item[] = [
     ...notes.map((note) => ({
@@ -94,5 +105,5 @@ export function listForYouRows(
     if (newest !== undefined) rows.push(toRow(key, items, newest));
   }
   rows.sort((a, b) => b.at.localeCompare(a.at));
-  return { rows, more: mentioned.length > MAX_ENTRIES || replied.length > MAX_ENTRIES };
+  return { rows, more: [mentioned, replied, flags].some(({ length }) => length > MAX_ENTRIES) };
 }

@@ -7,7 +7,6 @@ import { getOldestMentionTime } from '../../model/entry/done-mentions';
 import { entryKey, getPersonName } from '../../model/entry/entry';
 import { type EntryNotes, isNoteBy, keepNewestNotes, type Note, sortNotes } from '../../model/entry/notes';
 import { covers, PositionList, type Progress } from '../../model/entry/positions';
-import { isWrittenBy } from '../../model/entry/read-mark';
 import { findTextMention, isMentionOpen, isRead, type Mention, type Recipient } from '../../model/lifecycle/audience';
 import type { VersionName, Versions } from '../../model/lifecycle/lifecycle';
 import type { FlaggedView, ReceivedView } from '../../reading/view/entry-view';
@@ -56,7 +55,7 @@ export interface ForYouQuery {
   readonly replyRange: ReplyRange;
   /**
    * Lists this project's flags, which wait for all of its users. An empty name, as outside a project, lists those on the
-   * user's own entries.
+   * user's own entries, from any machine.
    */
   readonly project?: string | undefined;
   /** Also lists the project's proposals. */
@@ -94,7 +93,7 @@ export function listOpenFlags(entries: EntryReader, project: string, client: str
   const flags: OpenFlag[] = [];
   for (const entry of entries.listFlagged(project || undefined)) {
     if (entry.stage === 'obsolete') continue;
-    if (project === '' && !isWrittenBy(entry, { client })) continue;
+    if (project === '' && getPersonName(entry.client) !== getPersonName(client)) continue;
     const openNotes = entries.listNotes(entry).filter(({ isOpen }) => isOpen);
     flags.push({ ...entry, ...keepNewestNotes(openNotes) });
   }

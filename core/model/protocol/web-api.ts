@@ -434,12 +434,14 @@ export interface ForYouRow {
   /** Who did what, such as `ada mentioned you`. */
   readonly summary: string;
   readonly quote: string;
-  /** The position in the log of the note that is quoted. */
+  /** The position in the log of the note that is quoted, if the page should open there. */
   readonly note?: number | undefined;
   /** If the quote is from the entry's text, the name by which that mentions the user. */
   readonly name?: string | undefined;
   /** The open mentions. */
   readonly mentions: readonly MentionId[];
+  /** Set if it is the user's own entry, and has an open flag. */
+  readonly flagged?: boolean | undefined;
 }
 
 export interface ForYouList {

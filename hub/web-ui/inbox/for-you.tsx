@@ -1,4 +1,4 @@
-/** "For you": the mentions that wait for the signed-in user, and the replies and answers that they haven't read. */
+/** "For you": the mentions and flags that wait for the signed-in user, and the replies and answers that they haven't read. */
 
 import { computed, effect, signal } from '@preact/signals';
 import type { JSX } from 'preact';
@@ -22,20 +22,22 @@ const getMark = ({ key, at }: ForYouRow): string => `${key} ${at}`;
 const readMarks = signal<readonly string[]>([]);
 const isRead = (row: ForYouRow): boolean => !row.unread || readMarks.value.includes(getMark(row));
 
-/** Reading takes a reply off the list, but not a mention. */
-const rows = computed(() => (state.forYou.value?.rows ?? []).filter((row) => row.mentions.length > 0 || !isRead(row)));
+/** Reading takes a reply off the list, but not a mention or a flag. */
+const isListed = (row: ForYouRow): boolean => row.mentions.length > 0 || row.flagged === true || !isRead(row);
+const rows = computed(() => state.forYou.value?.rows.filter(isListed) ?? []);
 
 /** @param key an entry's project and first ID */
 export const findRow = (key: string): ForYouRow | undefined => state.forYou.value?.rows.find((row) => row.key === key);
 
-interface PendingDone {
-  readonly timer: number;
-  readonly send: () => void;
-}
+/** It can be undone until it is sent. */
+type PendingDone = { readonly timer: number; readonly row: ForYouRow } | 'sent';
 
 /** By their rows' marks, so that a question that arrives meanwhile isn't shown as done. */
 const pendingDones = signal<Readonly<Record<string, PendingDone | undefined>>>({});
-export const findPendingDone = (row: ForYouRow): PendingDone | undefined => pendingDones.value[getMark(row)];
+
+/** A flag stays on the list after its entry's questions are done. */
+export const findPendingDone = (row: ForYouRow): PendingDone | undefined =>
+  row.mentions.length === 0 ? undefined : pendingDones.value[getMark(row)];
 
 function setPendingDone(row: ForYouRow, done?: PendingDone): void {
   pendingDones.value = { ...pendingDones.value, [getMark(row)]: done };
@@ -66,15 +68,18 @@ effect(() => {
 });
 
 addEventListener('pagehide', () => {
-  for (const done of Object.values(pendingDones.value)) done?.send();
+  for (const done of Object.values(pendingDones.value)) {
+    if (typeof done !== 'object') continue;
+    clearTimeout(done.timer);
+    sendDone(done.row);
+  }
 });
 
 function sendDone(row: ForYouRow): void {
-  clearTimeout(findPendingDone(row)?.timer);
   // The button goes with its card.
   const focusedKey = document.activeElement?.closest<HTMLElement>('.item')?.dataset['key'];
   if (focusedKey === row.key) document.getElementById('for-you')?.focus();
-  setPendingDone(row, { timer: 0, send: () => undefined });
+  setPendingDone(row, 'sent');
   sendPositions([row], true).catch((error: unknown) => {
     setPendingDone(row);
     state.dialog.value = (
@@ -89,10 +94,11 @@ function sendDone(row: ForYouRow): void {
 /** Done waits before it is sent, because the hub can't take it back. */
 export function toggleDone(row: ForYouRow): void {
   const pendingDone = findPendingDone(row);
-  if (pendingDone?.timer === 0) return;
-  clearTimeout(pendingDone?.timer);
-  const send = (): void => sendDone(row);
-  setPendingDone(row, pendingDone === undefined ? { timer: window.setTimeout(send, UNDO_MS), send } : undefined);
+  if (pendingDone === undefined) setPendingDone(row, { timer: window.setTimeout(() => sendDone(row), UNDO_MS), row });
+  else if (pendingDone !== 'sent') {
+    clearTimeout(pendingDone.timer);
+    setPendingDone(row);
+  }
 }
 
 function toCard(row: ForYouRow): CardData {
@@ -139,7 +145,9 @@ function summarize(): string {
     return 'This session has no user. To sign in as yourself, run "ctx open" in a project.';
   if (state.forYou.value?.incomplete === true) return 'The hub is still indexing…';
   if (state.forYou.value?.more === true)
-    return 'Only the newest 50 entries with mentions, and as many with replies, are considered.';
+    return 'Only the newest 50 entries with mentions, and as many with replies or flags, are considered.';
+  if (rows.value.some(({ flagged }) => flagged))
+    return 'A mention stays here until you reply or choose Done, and a flag until you answer it in VS Code or a terminal.';
   if (rows.value.length > 0) return 'A mention stays here until you reply or choose Done.';
   return state.forYou.value === undefined ? '' : 'Nothing is waiting. Mentions and replies for you appear here.';
 }

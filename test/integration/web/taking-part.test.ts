@@ -138,6 +138,27 @@ describe('taking part with only a browser', function () {
     assert.doesNotMatch(await ada.print('show', number), /Why Thursday/);
   });
 
+  it("lists a flag on the user's own entry until it is answered, as the terminal does", async () => {
+    const tom = await startProject(await joinTeam(hub, 'tom'), 'ledger');
+    const number = await share('Cache prices', 'For a day.');
+    await tom.print('flag', number, 'outdated', 'It is an hour now');
+    const own = await signIn(await invite('ada'));
+    const other = await signIn(await invite('tom'));
+    const flag = /tom marked this outdated.*It is an hour now/;
+
+    await own.goto(`${origin}/for-you`);
+    await own.getByRole('link', { name: flag }).click();
+    await getText(own, 'For a day.').waitFor();
+    await own.goto(`${origin}/for-you`);
+    await own.getByRole('link', { name: flag }).waitFor();
+    assert.equal(await own.getByRole('button', { name: 'Done with Cache prices' }).count(), 0);
+    await other.goto(`${origin}/for-you`);
+    await other.getByText('Nothing is waiting').waitFor();
+
+    await ada.print('flag', number, 'none', 'It is still a day');
+    await own.getByRole('link', { name: flag }).waitFor({ state: 'detached' });
+  });
+
   it('says why a reader and a session without a user have no reply box', async () => {
     const reader = await signIn(await invite('remy', '--role', 'reader'));
     const anonymous = await operator.context().newPage();
