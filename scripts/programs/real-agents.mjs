@@ -1,5 +1,11 @@
 // Runs the tests in test/real-agents. Installs the pinned agent programs, and runs Mocha in namespaces that have no
 // network except loopback, and that no process outlives.
+//
+// The tests need no account: each program gets an empty environment and a dummy key, and talks to a scripted model.
+// `.ci/run --all` covers Claude Code and Codex. The campaign adds the other agents and plugins, a stopped hub and a
+// missing `ctx`. The first run installs the programs into .agent-programs/, over 1 GB for the campaign. The suite needs
+// Linux on x64, `unshare` and `ip`. To test a new version, update test/real-agents/package.json, its lockfile and the
+// table of supported agents in docs/using/agents.md.
 
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,5 +1,10 @@
 // `node scripts/programs/real-forge.mjs [test name…]`: runs the tests in test/real-forge. Installs the pinned programs, and runs
 // Mocha in namespaces that have no network except loopback, and that no process outlives.
+//
+// They run the CI jobs with Gitea, act and gitlab-ci-local. The first run installs about 500 MB into .forge-programs/.
+// The suite needs Linux, `unshare`, `ip`, `micromamba`, `curl` and `jq`, and its `mirror` test an SSH client. Its
+// `rollout` test types the commands of docs/using/rollout.md into a shell, for one following repository, or for 40 in
+// the campaign.
 
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,6 +1,8 @@
 // `node scripts/programs/real-services.mjs [test name…]`: runs the tests in test/real-services, against Debian's Prometheus and
 // adr-tools, and a pinned Keycloak and log4brains.
 // Mocha runs in namespaces that have no network except loopback, and that no process outlives.
+//
+// It needs root, and takes about ten minutes.
 
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';

@@ -1,4 +1,11 @@
 // `npm test -- --changed [<commit>]`: chooses the tests that a diff is likely to affect, and describes what is left out.
+//
+// It chooses:
+// - Changed tests, and tests that use a changed helper or quote a changed file's path.
+// - Unit, module and simulation tests that import a changed file, even indirectly.
+// - Tests of the built products that import a changed file directly or are named after it, such as `ci-setup.test.ts`
+//   for `setup.ts`. affected.mjs also links some source folders to test folders.
+// - After any change to a product, the main sharing scenario and the checks of the layers and mutants.
 
 import { spawnSync } from 'node:child_process';
 import { PRODUCT_SOURCES, sourceOf } from '../build/sources.mjs';

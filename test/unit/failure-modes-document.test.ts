@@ -1,6 +1,6 @@
 /**
  * Checks that every guarantee and failure mode in docs/hosting/failure-modes.md has a test, and that every tested
- * failure mode is documented. docs/internals/testing.md maps the guarantees to tests.
+ * failure mode is documented. docs/internals/test-coverage.md maps the guarantees to tests.
  */
 
 import assert from 'node:assert/strict';
@@ -11,7 +11,7 @@ import { API } from 'typescript/sync';
 import { listCiParts } from '../support/tiers';
 
 const DOCUMENT = fs.readFileSync('docs/hosting/failure-modes.md', 'utf8');
-const TESTING = fs.readFileSync('docs/internals/testing.md', 'utf8');
+const COVERAGE = fs.readFileSync('docs/internals/test-coverage.md', 'utf8');
 
 /** The cells of all table rows in a Markdown text, without header rows. */
 function tableRows(text: string): string[][] {
@@ -26,7 +26,7 @@ function tableRows(text: string): string[][] {
 }
 
 const coverageTable = (heading: string): string[][] =>
-  tableRows(TESTING.split(`\n## ${heading}\n`)[1]?.split('\n## ')[0] ?? '');
+  tableRows(COVERAGE.split(`\n## ${heading}\n`)[1]?.split('\n## ')[0] ?? '');
 
 function testFiles(folder = 'test'): string[] {
   return fs.readdirSync(folder, { withFileTypes: true }).flatMap((item) => {

@@ -43,13 +43,13 @@ function sourcesOf(...folders: string[]): string[] {
   );
 }
 
-describe('docs/internals/testing.md', () => {
+describe('docs/internals/test-coverage.md', () => {
   it('gives the current command version', () => {
     assert.match(section('## Versions'), new RegExp(String.raw`Hub commands.*\| ${COMMAND_VERSION} +\|`));
   });
 
   it('maps every requirement to a test that has its ID', () => {
-    const rows = [...fs.readFileSync('docs/internals/testing.md', 'utf8').matchAll(/^\| (T\d\d) .*`(test\/\S+)`/gm)];
+    const rows = [...fs.readFileSync('docs/internals/test-coverage.md', 'utf8').matchAll(/^\| (T\d\d) .*`(test\/\S+)`/gm)];
     const listed = rows.map(([, number]) => number);
     for (const [, number = '', file = ''] of rows) {
       assert.match(

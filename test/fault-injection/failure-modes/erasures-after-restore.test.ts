@@ -1,4 +1,11 @@
-/** What was erased or hidden stays so after a restore, even if the backup lacks the entry, or the audit log is lost. */
+/**
+ * What was erased or hidden stays so after a restore, even if the backup lacks the entry, or the audit log is lost.
+ *
+ * The same tests run on a single hub, a Raft cluster and PostgreSQL, each restored as the manual says, and on a
+ * database that goes back to a dump or a standby. `.ci/run --all` runs all of them on the single hub, and the main
+ * cases on the others except for the dump. The campaign runs every combination. To run one deployment, set
+ * `CTX_TEST_SCALE=full`, and pass `--grep 'with Raft'`.
+ */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

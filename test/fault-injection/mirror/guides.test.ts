@@ -1,6 +1,11 @@
 /**
- * A new node or a new index publishes what the running hub publishes, and a restored hub nothing that was withheld at its
- * backup or in its audit log. See "The mirror simulation" in docs/internals/testing.md.
+ * A new node or a new index publishes what the running hub publishes, and a restored hub nothing that was withheld at
+ * its backup or in its audit log.
+ *
+ * The test grows a real cluster whose guides share lines and images, each with a marker. It redacts, hides, edits,
+ * reverts, renames and deletes guides, deletes withheld records that have chapters, replaces the mirror, deletes
+ * indexes, and adds and stops nodes. It restores backups with a current, an old and no audit log. Every node and every
+ * restored hub must serve exactly what its model does. `CTX_MIRROR_PROGRAM` runs it with another build's `ctx.js`.
  */
 
 import assert from 'node:assert/strict';

@@ -1,4 +1,22 @@
-/** A simulated team works in a mirrored repository. See "The mirror simulation" in docs/internals/testing.md. */
+/**
+ * A real hub mirrors a repository with entries, rules and ADRs. The default branch gets commits, merges, squashes,
+ * reverts, renames and force-pushes. Three laptops share and retract drafts, including drafts of ADRs, and try to put
+ * them into effect. An operator redacts, releases, restores backups, kills passes, and rereads the ADRs.
+ *
+ * The model allows one answer. After each pass, the mirror holds back exactly what the model does, and two readers get
+ * the rest of the tip. Everything that the repository has published was in a commit, and no pass brings back an erased
+ * line. With the clock 31 days ahead, a reader has only the default branch, and a note on each entry that is held back.
+ *
+ * Every text has a marker, and a second check ignores the model: once a marker is erased or hidden, no reader gets it
+ * again, unless a person has released, unhidden or shared it. Each run ends with three losses of the data directory,
+ * restored with a current, an old and no audit log (`incidents.ts`). Laptops and the mirror return in any order, and
+ * then copies and corrections of the withheld texts are merged. Each text must arrive or be reported as held back, and
+ * each correction must arrive. The check allows for the limits in docs/internals/erasure.md.
+ *
+ * `.ci/run --all` runs one round of 37 steps, and `npm run campaign -- --only mirror` runs 80 rounds in 20 runs.
+ * `CTX_SEED`, `CTX_MIRROR_RUNS` and `CTX_MIRROR_ROUNDS` change that. A failure saves every command's output in
+ * `test-output/mirror`.
+ */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

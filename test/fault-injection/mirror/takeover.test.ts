@@ -1,4 +1,8 @@
-/** Runners stall, are cut off and restart, while commits are merged and other nodes take over. */
+/**
+ * Three nodes' mirror services run in one process. They stall, are cut off and restart, and their writes arrive late,
+ * while commits are merged and other nodes take over. The log must never get an older commit's text after a newer
+ * one's.
+ */
 
 import assert from 'node:assert/strict';
 import * as fc from 'fast-check';

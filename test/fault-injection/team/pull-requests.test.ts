@@ -1,4 +1,13 @@
-/** See "The team simulation" in docs/internals/testing.md. */
+/**
+ * Two users share drafts of ADRs, decisions and learnings from pull requests, which are then merged, squashed,
+ * cherry-picked, renamed, reverted, withdrawn or abandoned. Even seeds use a mirror.
+ *
+ * The model has only one right answer. After each pull request, the text in effect for a reader is exactly the default
+ * branch, and the author is offered a withdrawal only if the draft was abandoned or reverted. Thirty-one days after the
+ * last one, no draft is left, and the log has no retracted text.
+ *
+ * `.ci/run --all` runs 5 pull requests, and the campaign 280. `team.test.ts` has the variables that select runs.
+ */
 
 import * as fc from 'fast-check';
 import { startHub } from '../../support/hub-process';

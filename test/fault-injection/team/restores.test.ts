@@ -1,4 +1,20 @@
-/** See "The team simulation" in docs/internals/testing.md. */
+/**
+ * The team of `team.test.ts` retracts, redacts and hides entries and replies, and the hub is restored with a current,
+ * an old or no audit log. In between, clones queue edits, follow ctx's advice and share the default branch. No reader
+ * may get an erased word once the hub can know of the erasure, no file of the hub may keep one, and every correction
+ * must arrive.
+ *
+ * For each seed, an operator also runs every `ctx hub` command that changes data, in a random order
+ * (`operator-steps.ts`). The hub has erased and hidden entries, and has lost edits of them. It is a cluster, then on
+ * PostgreSQL, and then a single node. A new command fails the test until it has a step, or is listed as read-only.
+ *
+ * Each seed also runs on two hubs that share PostgreSQL, which goes back in time: to a dump with an even seed, and to a
+ * lagging standby with an odd one. An operator promotes, demotes, limits and removes users before each loss, and again
+ * before the second hub returns. Each user must have exactly the permissions that both the database's copy and the
+ * audit log give them, until an operator changes that.
+ *
+ * `.ci/run --all` runs 3 restores and 3 database losses, and the campaign 100 of each.
+ */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

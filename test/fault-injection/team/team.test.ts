@@ -1,6 +1,27 @@
 /**
- * A simulated team uses Git, a hub and ctx at random, and seven invariants are checked along the way. See "The team
- * simulation" in docs/internals/testing.md.
+ * Four users work at random with real Git, a real hub and the built `ctx`, in full clones, a shallow clone, a linked
+ * worktree and a second project. `steps.ts` lists their actions. An operator redacts entries, and a fifth user only
+ * reads, in another repository.
+ *
+ * A small model, which imports nothing from the product, checks seven invariants:
+ * 1. After a sync, `show`, `list`, `search`, `feed`, `status`, MCP, the context packet and the editor's models agree
+ *    about each entry.
+ * 2. Nobody gets outdated or retired text without a note.
+ * 3. Everything that a user chose to share has arrived or is reported. Nothing else has arrived: no private edit along
+ *    with another change, and no edit of retracted text before a deliberate share has followed the retraction.
+ * 4. Following ctx's advice resolves a state, and only `--replace` discards a teammate's edit. Text in effect may
+ *    replace a draft.
+ * 5. Unmerged work arrives as a draft, and never changes what the reader gets as current. Neither does a proposal.
+ * 6. A chain of replacements has at most one current entry, unless one was restored and the reader is told of the
+ *    conflict.
+ * 7. A draft whose text is on the default branch takes effect after a sync in a clone that has fetched it.
+ *
+ * `.ci/run --all` runs 45 steps, and `npm run campaign -- --only team` runs 5,000. A run fails if it never exercised
+ * one of the invariants. `CTX_SEED` sets the first run's seed, and `CTX_TEAM_RUNS` the number of runs. A failure prints
+ * its seed and a trace, which it shortens for `CTX_TEAM_SHORTEN_SECONDS`, and saves every command's output in
+ * `test-output/team`. To replay a trace:
+ *
+ *   CTX_TEAM_TRACE='ada edit-share alpha; bob sync' npm test -- test/fault-injection/team
  */
 
 import assert from 'node:assert/strict';
