@@ -49,7 +49,9 @@ describe('docs/internals/test-coverage.md', () => {
   });
 
   it('maps every requirement to a test that has its ID', () => {
-    const rows = [...fs.readFileSync('docs/internals/test-coverage.md', 'utf8').matchAll(/^\| (T\d\d) .*`(test\/\S+)`/gm)];
+    const rows = [
+      ...fs.readFileSync('docs/internals/test-coverage.md', 'utf8').matchAll(/^\| (T\d\d) .*`(test\/\S+)`/gm),
+    ];
     const listed = rows.map(([, number]) => number);
     for (const [, number = '', file = ''] of rows) {
       assert.match(
