@@ -45,6 +45,7 @@ function toRow(key: string, items: readonly Item[], newest: Item): ForYouRow {
   const mentions = items.filter(({ isMention }) => isMention);
   const quoted = mentions.at(-1) ?? items.findLast(({ isRead }) => isRead !== true) ?? newest;
   const { entry, summary, getQuote, sequence, name } = quoted;
+  const flag = items.findLast(({ isFlag }) => isFlag);
   const otherUnread = items.filter((item) => item.isRead !== true && item.sequence !== sequence);
   const otherCount = mentions.length === 0 ? 0 : new Set(otherUnread.map((item) => item.sequence)).size;
   return {
@@ -61,7 +62,7 @@ function toRow(key: string, items: readonly Item[], newest: Item): ForYouRow {
     note: name === undefined && quoted.isFlag !== true ? sequence : undefined,
     name,
     mentions: toIds(mentions),
-    flagged: items.some(({ isFlag }) => isFlag) || undefined,
+    flag: flag && { summary: flag.summary, quote: flag.getQuote() },
   };
 }
 

@@ -231,7 +231,7 @@ function escapePage(): void {
   const isBesideIndex = state.isPageOpen.peek() && state.indexedProject.peek() !== undefined;
   if (state.isPageOpen.peek()) state.navigate(state.backHref());
   // A project's index focuses the row that was open.
-  if (!isBesideIndex) requestAnimationFrame(() => focusOn('#search'));
+  if (!isBesideIndex) requestAnimationFrame(() => focusOn(state.screen.peek() === 'for-you' ? '#for-you' : '#search'));
 }
 
 /** Handles a key, and returns whether it had a meaning. */

@@ -49,7 +49,10 @@ export async function answerQuestion({ keyboard, page, disturb, look }: Scene): 
   await page.locator('.remark', { hasText: 'It has moved' }).waitFor();
   await until('the box is in view', () => isInView(box));
   await keyboard.press('Tab');
-  await keyboard.type('deploy()\n}');
+  await keyboard.type('deploy()\n');
+  // The second Shift+Tab has nothing to remove, and must not reach Done either.
+  for (const key of ['Tab', 'Shift+Tab', 'Shift+Tab']) await keyboard.press(key);
+  await keyboard.type('}');
   await look('answer');
 
   // Outside the box, no key acts while there is a draft, but R leads back to it.

@@ -440,8 +440,8 @@ export interface ForYouRow {
   readonly name?: string | undefined;
   /** The open mentions. */
   readonly mentions: readonly MentionId[];
-  /** Set if it is the user's own entry, and has an open flag. */
-  readonly flagged?: boolean | undefined;
+  /** The newest open flag, if it is the user's own entry. */
+  readonly flag?: { readonly summary: string; readonly quote: string } | undefined;
 }
 
 export interface ForYouList {

@@ -23,6 +23,12 @@ interface ConversationProps {
 
 const timeFormat = new Intl.DateTimeFormat('en-US', { dateStyle: 'medium', timeStyle: 'short' });
 
+/** Done closes all of an entry's questions, whichever of them has the button. */
+function nameDone({ remarks, question }: ConversationData): string {
+  const count = remarks.filter(({ isAsking }) => isAsking).length + (question === undefined ? 0 : 1);
+  return count > 1 ? `Done with all ${count}` : 'Done';
+}
+
 export const QuestionButtons = ({ conversation, host }: ConversationProps): JSX.Element => (
   <span class="question-buttons">
     {conversation.noReplyReason === undefined && (
@@ -31,7 +37,7 @@ export const QuestionButtons = ({ conversation, host }: ConversationProps): JSX.
       </button>
     )}
     <button type="button" class="secondary" onClick={host.markDone}>
-      {host.canUndoDone === true ? 'Undo Done' : 'Done'}
+      {host.canUndoDone === true ? 'Undo Done' : nameDone(conversation)}
     </button>
   </span>
 );
@@ -47,7 +53,7 @@ export const Remark = ({ remark, footer, children }: RenderableProps<RemarkProps
     <p class="writer">
       <span>
         <strong>{remark.summary}</strong>
-        {remark.at && ` · ${timeFormat.format(new Date(remark.at))}`}
+        {remark.at && [' · ', <time key="at">{timeFormat.format(new Date(remark.at))}</time>]}
       </span>
       {children}
     </p>

@@ -58,6 +58,21 @@ function indent(input: HTMLTextAreaElement): void {
   insertText(value.slice(lineStart, end).replaceAll(/^(?=.)/gm, '\t'));
 }
 
+/** Removes a tab, or up to four spaces, from the start of the cursor's line or of the selected lines. */
+function outdent(input: HTMLTextAreaElement): void {
+  const { value, selectionStart: start, selectionEnd: end } = input;
+  const lineStart = value.slice(0, start).lastIndexOf('\n') + 1;
+  const lineEnd = `${value}\n`.indexOf('\n', end);
+  const lines = value.slice(lineStart, lineEnd);
+  const outdented = lines.replaceAll(/^(?:\t| {1,4})/gm, '');
+  if (outdented === lines) return;
+
+  input.setSelectionRange(lineStart, lineEnd);
+  insertText(outdented);
+  const newEnd = Math.max(lineStart, end - (lines.length - outdented.length));
+  input.setSelectionRange(start === end ? newEnd : lineStart, newEnd);
+}
+
 export function ReplyBox({ host }: { readonly host: ReplyHost }): JSX.Element {
   const [isSending, setSending] = useState(false);
   const [problem, setProblem] = useState('');
@@ -108,14 +123,15 @@ export function ReplyBox({ host }: { readonly host: ReplyHost }): JSX.Element {
     if (event.isComposing) return;
     const { key, currentTarget: input } = event;
     const isSendKey = key === 'Enter' && (event.ctrlKey || event.metaKey);
-    const hasModifier = event.ctrlKey || event.metaKey || event.altKey || event.shiftKey;
+    const hasModifier = event.ctrlKey || event.metaKey || event.altKey;
     const isIndenting = key === 'Tab' && !hasModifier && !isLeaving.current && canIndent(input);
-    isLeaving.current = key === 'Escape';
+    if (key !== 'Shift') isLeaving.current = key === 'Escape';
 
     if (isSendKey && mentions.isUnfinished) mentions.handleKey('Enter');
     else if (isSendKey) void send(input);
+    else if (isIndenting && event.shiftKey) outdent(input);
     else if (isIndenting) indent(input);
-    else if (hasModifier || !mentions.handleKey(key)) return;
+    else if (hasModifier || event.shiftKey || !mentions.handleKey(key)) return;
     event.preventDefault();
     event.stopPropagation();
   }

@@ -6,13 +6,15 @@ import { getErrorMessage } from '../../../core/base/errors';
 import { formatKindAndName } from '../../../core/model/entry/entry-name';
 import { listMentions } from '../../../core/model/entry/mentions';
 import { UNDO_MS } from '../../../core/model/entry/positions';
+import { capitalize } from '../../../core/model/fields/labels';
 import type { ForYouRow } from '../../../core/model/protocol/web-api';
 import { Card } from '../../../core/reading/components/card';
 import { markMentions } from '../../../core/reading/page/mark-mentions';
 import type { CardData } from '../../../core/reading/page/page-data';
-import { element } from '../../../core/reading/page/tree';
+import { element, type PageNode } from '../../../core/reading/page/tree';
 import { formatShortDate } from '../common/components';
 import { CloseButton, Dialog } from '../common/dialogs';
+import { describeStage } from '../common/stage-label';
 import * as state from '../state/state';
 import { takeReadMarks } from '../upgrade/read-marks';
 
@@ -23,7 +25,7 @@ const readMarks = signal<readonly string[]>([]);
 const isRead = (row: ForYouRow): boolean => !row.unread || readMarks.value.includes(getMark(row));
 
 /** Reading takes a reply off the list, but not a mention or a flag. */
-const isListed = (row: ForYouRow): boolean => row.mentions.length > 0 || row.flagged === true || !isRead(row);
+const isListed = (row: ForYouRow): boolean => row.mentions.length > 0 || row.flag !== undefined || !isRead(row);
 const rows = computed(() => state.forYou.value?.rows.filter(isListed) ?? []);
 
 /** @param key an entry's project and first ID */
@@ -101,18 +103,25 @@ export function toggleDone(row: ForYouRow): void {
   }
 }
 
+function buildQuote({ summary, quote }: Pick<ForYouRow, 'summary' | 'quote'>): PageNode {
+  const words = element('bdi', {}, markMentions(quote, { mentions: new Set(listMentions(quote)) }));
+  return [element('strong', {}, summary), quote === '' ? [] : [': ', words]];
+}
+
 function toCard(row: ForYouRow): CardData {
-  const { entry, origin, at, summary, quote, mentions } = row;
+  const { entry, origin, at, mentions, flag } = row;
   const isDone = findPendingDone(row) !== undefined;
   const label = `${isDone ? 'Undo Done' : 'Done'} with ${entry.title}`;
   const canMarkDone = mentions.length > 0 && state.currentUser.value?.replies !== 'old_session';
-  const words = element('bdi', {}, markMentions(quote, { mentions: new Set(listMentions(quote)) }));
+  const hasOnlyFlag = mentions.length === 0 && !row.unread;
+  const tone = entry.stage === 'obsolete' ? 'obsolete' : 'uncertain';
   return {
-    href: state.entryPage(entry.sequence),
-    quote: element(isDone ? 'del' : 'span', {}, element('strong', {}, summary), quote === '' ? [] : [': ', words]),
+    href: state.entryPage(entry.sequence) + (state.screen.value === 'for-you' ? '?list=for-you' : ''),
+    quote: hasOnlyFlag ? undefined : element(isDone ? 'del' : 'span', {}, buildQuote(row)),
     title: entry.title,
+    status: entry.stage === 'current' ? undefined : { label: capitalize(describeStage(entry)), tone },
     facts: [formatKindAndName(entry.kind, { label: entry.label }), origin, formatShortDate(at)],
-    notices: [],
+    notices: flag === undefined ? [] : [buildQuote(flag)],
     tools: canMarkDone ? [{ title: isDone ? 'Undo' : 'Done', label, action: 'done' }] : [],
   };
 }
@@ -146,7 +155,7 @@ function summarize(): string {
   if (state.forYou.value?.incomplete === true) return 'The hub is still indexing…';
   if (state.forYou.value?.more === true)
     return 'Only the newest 50 entries with mentions, and as many with replies or flags, are considered.';
-  if (rows.value.some(({ flagged }) => flagged))
+  if (rows.value.some(({ flag }) => flag !== undefined))
     return 'A mention stays here until you reply or choose Done, and a flag until you answer it in VS Code or a terminal.';
   if (rows.value.length > 0) return 'A mention stays here until you reply or choose Done.';
   return state.forYou.value === undefined ? '' : 'Nothing is waiting. Mentions and replies for you appear here.';

@@ -129,8 +129,10 @@ export const indexParams = computed(() =>
   indexedProject.value === undefined ? {} : { project: indexedProject.value, list: 'index', stage: stageFilter.value },
 );
 /** Leads from an open page back to the list that it was opened from. */
-export const backHref = (): string =>
-  indexedProject.value === undefined ? listHref() : projectHref(indexedProject.value, stageFilter.value);
+export function backHref(): string {
+  if (currentUrl.value.searchParams.get('list') === 'for-you') return '/for-you';
+  return indexedProject.value === undefined ? listHref() : projectHref(indexedProject.value, stageFilter.value);
+}
 
 /** The Rules screen's location: a source, a list or drill-down, and the list's filters. */
 type RulesView = Readonly<

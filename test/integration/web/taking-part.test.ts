@@ -144,19 +144,30 @@ describe('taking part with only a browser', function () {
     await tom.print('flag', number, 'outdated', 'It is an hour now');
     const own = await signIn(await invite('ada'));
     const other = await signIn(await invite('tom'));
-    const flag = /tom marked this outdated.*It is an hour now/;
+    const card = own.locator('.item', { hasText: /tom marked this outdated.*It is an hour now/ });
 
     await own.goto(`${origin}/for-you`);
-    await own.getByRole('link', { name: flag }).click();
+    await card.getByRole('link', { name: 'Cache prices' }).click();
     await getText(own, 'For a day.').waitFor();
+    await own.keyboard.press('Escape');
+    await own.waitForURL(`${origin}/for-you`);
+    await card.waitFor();
+    assert.equal(await card.getByRole('button').count(), 0);
+
+    // Questions don't hide the flag, and Done says that it covers them all.
+    for (const question of ['@ada, really?', '@ada, since when?']) await tom.print('reply', number, question);
+    await card.getByRole('link', { name: /since when/ }).click();
+    await own.getByRole('button', { name: 'Done with all 2' }).first().waitFor();
+
+    await ada.print('reply', number, 'Since today');
     await own.goto(`${origin}/for-you`);
-    await own.getByRole('link', { name: flag }).waitFor();
-    assert.equal(await own.getByRole('button', { name: 'Done with Cache prices' }).count(), 0);
+    await card.waitFor();
     await other.goto(`${origin}/for-you`);
-    await other.getByText('Nothing is waiting').waitFor();
+    await other.getByText('Since today').waitFor();
+    assert.equal(await other.getByText('It is an hour now').count(), 0);
 
     await ada.print('flag', number, 'none', 'It is still a day');
-    await own.getByRole('link', { name: flag }).waitFor({ state: 'detached' });
+    await card.waitFor({ state: 'detached' });
   });
 
   it('says why a reader and a session without a user have no reply box', async () => {
