@@ -108,6 +108,7 @@ function createRuleLoader(services: PageServices, workspaceRules: WorkspaceRules
   const search = new SlowLookup<Pick<RulePageContent, 'matches'>>(0, redraw);
   /** The checks and globs that the last search was for. */
   let searchKey: string | undefined;
+  let found: Pick<RulePageContent, 'matches'> | undefined;
 
   async function findMatches(
     { root, reference }: PageSubject,
@@ -120,7 +121,8 @@ function createRuleLoader(services: PageServices, workspaceRules: WorkspaceRules
     const lookUp = async () => ({
       matches: await operations.findMatches(root, reference, cancellation.token).catch(explainFailedSearch),
     });
-    const found = panel.visible ? await search.get(lookUp) : undefined;
+    // A hidden page searches again when it is shown.
+    if (panel.visible) found = await search.get(lookUp);
     return found === undefined ? 'Searching this project…' : found.matches;
   }
 

@@ -2,11 +2,11 @@
 
 import { pluralize } from '../../core/base/units';
 import type { EntryReader } from '../../core/machine/cache-db/entry-reader';
-import { selectForYou } from '../../core/machine/cache-db/for-you';
+import { type OpenFlag, selectForYou } from '../../core/machine/cache-db/for-you';
 import type { Sqlite } from '../../core/machine/database/sqlite';
 import { getOldestMentionTime, type MentionId } from '../../core/model/entry/done-mentions';
 import { entryKey } from '../../core/model/entry/entry';
-import { describeMention, describeNote } from '../../core/model/entry/notes';
+import { describeMention, describeNote, type Note } from '../../core/model/entry/notes';
 import { advance } from '../../core/model/entry/positions';
 import type { Mention, Recipient } from '../../core/model/lifecycle/audience';
 import type { ForYouList, ForYouRow } from '../../core/model/protocol/web-api';
@@ -21,8 +21,6 @@ const MAX_LISTED_ITEMS = 100;
 interface Item extends MentionId {
   readonly entry: ReceivedView;
   readonly isMention: boolean;
-  /** A flag waits for its answer, whether or not it was read. */
-  readonly isFlag?: boolean;
   /** Set for a mention in the entry's text. */
   readonly name?: string | undefined;
   readonly isRead?: boolean | undefined;
@@ -37,15 +35,26 @@ function toMentionItem(entry: ReceivedView, mention: Mention): Item {
   return { entry, sequence, at, isMention: true, isRead, name, summary: describeMention(mention), getQuote };
 }
 
+function toNoteItem(entry: ReceivedView, note: Omit<Note, 'isOpen'>): Item {
+  const getQuote = (): string => previewNote(note, MAX_QUOTE_LENGTH);
+  return { ...note, entry, isMention: false, summary: describeNote(note), getQuote };
+}
+
+/** Returns each entry's newest flag, newest first. */
+function listFlagItems(flags: readonly OpenFlag[]): Item[] {
+  const items = flags.flatMap((entry) => entry.notes.slice(-1).map((note) => toNoteItem(entry, note)));
+  return items.sort((a, b) => b.sequence - a.sequence);
+}
+
+const getKey = ({ entry }: Item): string => entryKey({ origin: entry.origin, id: entry.first_id });
+
 const toIds = (items: readonly Item[]): MentionId[] =>
   items.slice(-MAX_LISTED_ITEMS).map(({ sequence, at }) => ({ sequence, at }));
 
 /** @param items an entry's, oldest first. A question is quoted even if other replies have followed it. */
 function toRow(key: string, items: readonly Item[], newest: Item): ForYouRow {
   const mentions = items.filter(({ isMention }) => isMention);
-  const quoted = mentions.at(-1) ?? items.findLast(({ isRead }) => isRead !== true) ?? newest;
-  const { entry, summary, getQuote, sequence, name } = quoted;
-  const flag = items.findLast(({ isFlag }) => isFlag);
+  const { entry, summary, getQuote, sequence, name } = mentions.at(-1) ?? newest;
   const otherUnread = items.filter((item) => item.isRead !== true && item.sequence !== sequence);
   const otherCount = mentions.length === 0 ? 0 : new Set(otherUnread.map((item) => item.sequence)).size;
   return {
@@ -58,11 +67,8 @@ function toRow(key: string, items: readonly Item[], newest: Item): ForYouRow {
     // Done also reads these.
     summary: otherCount === 0 ? summary : `${summary} (and ${pluralize(otherCount, 'more unread note')})`,
     quote: getQuote(),
-    // A page has its flags at the top.
-    note: name === undefined && quoted.isFlag !== true ? sequence : undefined,
-    name,
+    ...(name === undefined ? { note: sequence } : { name }),
     mentions: toIds(mentions),
-    flag: flag && { summary: flag.summary, quote: flag.getQuote() },
   };
 }
 
@@ -81,30 +87,27 @@ export function listForYouRows(
     limit: MAX_ENTRIES + 1,
   });
 
-  const notes = [
-    ...replied.flatMap(({ entry, replies }) => replies.slice(-MAX_LISTED_ITEMS).map((reply) => ({ ...reply, entry }))),
-    ...answers.map((answer) => ({ ...answer, kind: 'unflagged' as const, text: answer.note })),
-    ...flags
-      .slice(0, MAX_ENTRIES)
-      .flatMap((entry) => entry.notes.map((flag) => ({ ...flag, entry, isFlag: true, isRead: true }))),
-  ];
   const allItems: Item[] = [
-    ...notes.map((note) => ({
-      ...note,
-      isMention: false,
-      summary: describeNote(note),
-      getQuote: () => previewNote(note, MAX_QUOTE_LENGTH),
-    })),
+    ...replied.flatMap(({ entry, replies }) =>
+      replies.slice(-MAX_LISTED_ITEMS).map((reply) => toNoteItem(entry, reply)),
+    ),
+    ...answers.map((answer) => toNoteItem(answer.entry, { ...answer, kind: 'unflagged', text: answer.note })),
     ...mentioned.flatMap(({ entry, mentions }) => mentions.map((mention) => toMentionItem(entry, mention))),
   ].sort((a, b) => a.sequence - b.sequence);
 
-  const rows: ForYouRow[] = [];
-  for (const [key, items] of Map.groupBy(allItems, ({ entry }) =>
-    entryKey({ origin: entry.origin, id: entry.first_id }),
-  )) {
+  const rowsByKey = new Map<string, ForYouRow>();
+  for (const [key, items] of Map.groupBy(allItems, getKey)) {
     const newest = items.at(-1);
-    if (newest !== undefined) rows.push(toRow(key, items, newest));
+    if (newest !== undefined) rowsByKey.set(key, toRow(key, items, newest));
   }
-  rows.sort((a, b) => b.at.localeCompare(a.at));
+
+  // A flag waits for its answer, so it is never unread, and moves no position. A page has its flags at the top.
+  for (const flag of listFlagItems(flags).slice(0, MAX_ENTRIES)) {
+    const key = getKey(flag);
+    const row = rowsByKey.get(key) ?? { ...toRow(key, [flag], flag), unread: false, note: undefined };
+    rowsByKey.set(key, { ...row, flag: { summary: flag.summary, quote: flag.getQuote(), sequence: flag.sequence } });
+  }
+
+  const rows = [...rowsByKey.values()].sort((a, b) => b.at.localeCompare(a.at));
   return { rows, more: [mentioned, replied, flags].some(({ length }) => length > MAX_ENTRIES) };
 }

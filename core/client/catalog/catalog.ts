@@ -91,10 +91,9 @@ const dropRepeats = (entries: readonly ReceivedView[]): ReceivedView[] => [
 /** Counts the open flags of another of the user's projects, whose folder may be gone. */
 export async function countOpenFlags(connection: Connection, env: Env): Promise<number> {
   const { entries } = createProjectCache(env, connection, () => undefined);
-  return (
-    (await entries.read((sql) => listOpenFlags(new EntryReader(sql), connection.project, connection.client).length)) ??
-    0
-  );
+  const { project, client } = connection;
+  const flags = await entries.read((sql) => listOpenFlags(new EntryReader(sql), project, { client, projects: [] }));
+  return flags?.length ?? 0;
 }
 
 export class Catalog {
@@ -481,7 +480,7 @@ export class Catalog {
     const { project, client } = cache.connection;
     return this.source.listShared(
       (sql) => mayHaveOpenFlags(sql, project),
-      (entryReader) => listOpenFlags(entryReader, project, client),
+      (entryReader) => listOpenFlags(entryReader, project, { client, projects: [] }),
     );
   }
 

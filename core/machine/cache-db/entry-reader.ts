@@ -210,14 +210,15 @@ export class EntryReader {
   /**
    * Lists the entries that have a flag, including obsolete ones.
    * @param origin limits them to one project
+   * @param isWanted saves describing the others
    */
-  listFlagged(origin?: string): FlaggedView[] {
+  listFlagged(origin?: string, isWanted: (versions: Versions) => boolean = () => true): FlaggedView[] {
     const entries = new Set<Versions>();
     for (const key of Object.keys(this.getFlags())) {
       const [project = '', id = ''] = key.split('/');
       if (origin !== undefined && project !== origin) continue;
       const versions = this.shared.findVersions({ origin: project, id });
-      if (versions !== undefined) entries.add(versions);
+      if (versions !== undefined && isWanted(versions)) entries.add(versions);
     }
     return this.describeNewest([...entries]).filter((entry): entry is FlaggedView => entry.flag !== undefined);
   }

@@ -7,7 +7,14 @@ import { getOldestMentionTime } from '../../model/entry/done-mentions';
 import { entryKey, getPersonName } from '../../model/entry/entry';
 import { type EntryNotes, isNoteBy, keepNewestNotes, type Note, sortNotes } from '../../model/entry/notes';
 import { covers, PositionList, type Progress } from '../../model/entry/positions';
-import { findTextMention, isMentionOpen, isRead, type Mention, type Recipient } from '../../model/lifecycle/audience';
+import {
+  findTextMention,
+  isFlagFor,
+  isMentionOpen,
+  isRead,
+  type Mention,
+  type Recipient,
+} from '../../model/lifecycle/audience';
 import type { VersionName, Versions } from '../../model/lifecycle/lifecycle';
 import type { FlaggedView, ReceivedView } from '../../reading/view/entry-view';
 import type { Sqlite } from '../database/sqlite';
@@ -89,11 +96,18 @@ export const mayHaveForYou = (
 export const mayHaveOpenFlags = (sql: Sqlite, project: string): boolean => hasFlags(sql, project || undefined);
 
 /** Lists the `flags` of {@link ForYou} alone. See {@link ForYouQuery.project}. */
-export function listOpenFlags(entries: EntryReader, project: string, client: string): OpenFlag[] {
+export function listOpenFlags(
+  entries: EntryReader,
+  project: string,
+  reader: Pick<Recipient, 'client' | 'projects'>,
+): OpenFlag[] {
+  const flagged =
+    project === ''
+      ? entries.listFlagged(undefined, (versions) => isFlagFor(versions, reader))
+      : entries.listFlagged(project);
   const flags: OpenFlag[] = [];
-  for (const entry of entries.listFlagged(project || undefined)) {
+  for (const entry of flagged) {
     if (entry.stage === 'obsolete') continue;
-    if (project === '' && getPersonName(entry.client) !== getPersonName(client)) continue;
     const openNotes = entries.listNotes(entry).filter(({ isOpen }) => isOpen);
     flags.push({ ...entry, ...keepNewestNotes(openNotes) });
   }
@@ -175,7 +189,7 @@ class ForYouScan {
   listFlags(): OpenFlag[] {
     const { project } = this.query;
     if (project === undefined || !mayHaveOpenFlags(this.sql, project)) return [];
-    return listOpenFlags(this.entries, project, this.recipient.client);
+    return listOpenFlags(this.entries, project, this.recipient);
   }
 
   /** An import's old proposals aren't news, so they are left out. */

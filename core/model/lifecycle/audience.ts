@@ -75,6 +75,13 @@ export function isReplyFor(
   return listInvolvedUsers(reply, involvement).has(getPersonName(reader.client));
 }
 
+/** Whether an entry's flags wait for a user who is in no project, as in a browser: the user wrote or edited it. */
+export function isFlagFor(versions: readonly Version[], reader: Pick<Recipient, 'client' | 'projects'>): boolean {
+  return versions.some(({ client = '', origin }) =>
+    isRepositoryClient(client) ? reader.projects.includes(origin) : isNoteBy({ client }, reader.client),
+  );
+}
+
 const isAsking = (version: Version): boolean =>
   version.received_at !== undefined && asksMentionedUsers(version, Date.parse(version.received_at));
 

@@ -441,7 +441,7 @@ export interface ForYouRow {
   /** The open mentions. */
   readonly mentions: readonly MentionId[];
   /** The newest open flag, if it is the user's own entry. */
-  readonly flag?: { readonly summary: string; readonly quote: string } | undefined;
+  readonly flag?: { readonly summary: string; readonly quote: string; readonly sequence: number } | undefined;
 }
 
 export interface ForYouList {

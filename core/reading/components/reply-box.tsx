@@ -62,7 +62,8 @@ function indent(input: HTMLTextAreaElement): void {
 function outdent(input: HTMLTextAreaElement): void {
   const { value, selectionStart: start, selectionEnd: end } = input;
   const lineStart = value.slice(0, start).lastIndexOf('\n') + 1;
-  const lineEnd = `${value}\n`.indexOf('\n', end);
+  // A selection that ends at the start of a line doesn't include that line.
+  const lineEnd = `${value}\n`.indexOf('\n', Math.max(start, end - 1));
   const lines = value.slice(lineStart, lineEnd);
   const outdented = lines.replaceAll(/^(?:\t| {1,4})/gm, '');
   if (outdented === lines) return;

@@ -7,7 +7,7 @@ import { toTabName } from '../../common/safe-text';
 import type { SourceId } from '../entries/entry-actions';
 import { setPlace } from './page-places';
 
-export const GUIDE_SCHEME = 'ctx-hub-guide';
+const GUIDE_SCHEME = 'ctx-hub-guide';
 export const GUIDE_PAGE_EDITOR = 'ctxHubGuidePage';
 
 export interface GuideAddress extends Pick<GuideView, 'project' | 'path'> {

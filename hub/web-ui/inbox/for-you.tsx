@@ -121,7 +121,7 @@ function toCard(row: ForYouRow): CardData {
     title: entry.title,
     status: entry.stage === 'current' ? undefined : { label: capitalize(describeStage(entry)), tone },
     facts: [formatKindAndName(entry.kind, { label: entry.label }), origin, formatShortDate(at)],
-    notices: flag === undefined ? [] : [buildQuote(flag)],
+    notices: flag === undefined || flag.sequence === row.note ? [] : [buildQuote(flag)],
     tools: canMarkDone ? [{ title: isDone ? 'Undo' : 'Done', label, action: 'done' }] : [],
   };
 }

@@ -1,7 +1,7 @@
 /** When a mention in an entry's text asks its user, and when it asks again. */
 
 import assert from 'node:assert/strict';
-import { findTextMention, isMentionOpen } from '../../../../../core/model/lifecycle/audience';
+import { findTextMention, isFlagFor, isMentionOpen } from '../../../../../core/model/lifecycle/audience';
 import type { Lifecycle, Version } from '../../../../../core/model/lifecycle/lifecycle';
 import { recordContent } from '../../../../support/record-content';
 
@@ -83,4 +83,19 @@ describe('a mention in an import', () => {
   it("asks nothing in a copy, whose date may be only its import's", () => {
     assert.equal(asks({ content: 'Use Postgres\n\n@bob decided.\n\n**Source**: notes.md' }), false);
   });
+});
+
+describe("an entry's flag, outside a project", () => {
+  for (const [writers, projects, expected] of [
+    [['bob-king@laptop'], [], true],
+    [['bob-king@desk', 'ada@laptop'], [], true],
+    [['ada@laptop', 'bob-king@desk'], [], true],
+    [['ada@laptop'], ['shop'], false],
+    [['repository@@shop'], ['shop'], true],
+    [['repository@@shop'], ['web'], false],
+  ] as const)
+    it(`is ${expected ? '' : 'not '}for Bob in [${projects.join()}] after versions by ${writers.join(' and ')}`, () => {
+      const versions = writers.map((client, index) => toVersion('Disks', index, { client }));
+      assert.equal(isFlagFor(versions, { ...BOB, projects }), expected);
+    });
 });
