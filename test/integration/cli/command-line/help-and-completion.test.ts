@@ -120,6 +120,12 @@ describe('help and completion', () => {
     );
   });
 
+  it("the manual's MCP tools and VS Code settings are up to date", () => {
+    const script = ['scripts/build/generated-sections.mts', '--check'];
+    const { stderr, status } = spawnSync(process.execPath, script, { encoding: 'utf8' });
+    assert.equal(status, 0, stderr);
+  });
+
   it('an unknown command or flag exits with 64 and points to the help', async () => {
     for (const args of [['nonsense'], ['list', '--nonsense'], ['hub', 'nonsense'], ['connection', 'nonsense']]) {
       const { code, stdout, stderr } = await run(...args);
