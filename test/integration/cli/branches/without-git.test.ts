@@ -41,7 +41,10 @@ describe("sharing when Git can't run (needs Git and a POSIX shell)", () => {
       assert.match(await share(ada, variables, 'On main'), reason);
       git(ada, 'switch', '-qc', 'idea');
       assert.match(await share(ada, variables, 'On a branch'), reason);
-      assert.deepEqual(await team.readStages(), ['current: On main', 'current: Payment timeout', 'draft: On a branch']);
+      // Only Git can read a reftable, so the branch is unknown there.
+      const stage = fs.existsSync(path.join(ada.dir, '.git/reftable')) ? 'draft' : 'current';
+      const expected = [`${stage}: On main`, 'current: Payment timeout', 'draft: On a branch'];
+      assert.deepEqual(await team.readStages(), expected.toSorted());
     });
 
   it('runs the Git in CTX_GIT instead of the one on the PATH', async () => {

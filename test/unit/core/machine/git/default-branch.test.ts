@@ -14,6 +14,9 @@ import { hasGit, removeTempDirs, tempDir } from '../../../../support/processes';
 import { projectAt } from '../../../../support/projects';
 import { writeFiles } from '../../../../support/rule-project';
 
+/** Without Git, ctx can't read a reftable, which is Git 3's default. */
+const WITH_REF_FILES = ['-c', 'init.defaultRefFormat=files'];
+
 async function readWithoutGit(dir: string): Promise<[branch: string | undefined, isDefault: boolean]> {
   setGitCondition(() => false);
   try {
@@ -77,7 +80,7 @@ describe('findDefaultBranch (needs Git)', () => {
   for (const [title, refs, commands, expected] of cases)
     it(`finds ${title}`, async () => {
       const project = projectAt(tempDir());
-      git(project, 'init', '-qb', 'topic');
+      git(project, ...WITH_REF_FILES, 'init', '-qb', 'topic');
       writeFiles(project, { '.context/TASKS.md': '' });
       commit(project);
       for (const ref of refs) git(project, 'update-ref', `refs/${ref}`, 'HEAD');
@@ -116,7 +119,7 @@ describe('findDefaultBranch (needs Git)', () => {
 
   function createRepository(files: Record<string, string>) {
     const project = projectAt(tempDir());
-    git(project, 'init', '-qb', 'main');
+    git(project, ...WITH_REF_FILES, 'init', '-qb', 'main');
     writeFiles(project, files);
     commit(project);
     return project;
