@@ -374,12 +374,13 @@ export async function layOutCard(
   const change = mark && (await describeListedChange(reader.openCatalog(), entry, mark));
   const changeLink = element('p', {}, buildHref(buildActionHref('compare', { source, entry }), 'Show change'));
   const question = mentioned && previewMention(mentioned, entry, MAX_LISTED_LENGTH);
+  const addsNothing = change?.isEnough === true || question === body.text.trim();
   return {
     ...header,
     href,
     facts: entry.reply_count === undefined ? header.facts : [...header.facts, describeReplyCount(entry.reply_count)],
     quote: question && markMentions(question, { mentions: new Set([mentioned.name]) }),
-    body: [change?.isEnough === true ? [] : await buildText(), change === undefined ? [] : [change.diff, changeLink]],
+    body: [addsNothing ? [] : await buildText(), change === undefined ? [] : [change.diff, changeLink]],
   };
 }
 

@@ -169,7 +169,7 @@ const FRAMES = {
   prompt: { width: 760, part: '.quick-input-widget', height: undefined },
   code: { width: 820, part: '.part.editor', height: 330 },
   search: { width: 940, part: '.quick-input-widget', height: undefined },
-  editor: { width: 920, part: '.part.editor', height: 320 },
+  editor: { width: 960, part: '.part.editor', height: 320 },
 } as const;
 
 interface Picture {
