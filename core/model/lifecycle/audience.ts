@@ -75,7 +75,10 @@ export function isReplyFor(
   return listInvolvedUsers(reply, involvement).has(getPersonName(reader.client));
 }
 
-/** Whether an entry's flags wait for a user who is in no project, as in a browser: the user wrote or edited it. */
+/**
+ * Whether an entry's flags wait for a user who is in no project, as in a browser. They do if the user wrote or edited
+ * it, or if a mirror or a CI job published it for one of the user's projects.
+ */
 export function isFlagFor(versions: readonly Version[], reader: Pick<Recipient, 'client' | 'projects'>): boolean {
   return versions.some(({ client = '', origin }) =>
     isRepositoryClient(client) ? reader.projects.includes(origin) : isNoteBy({ client }, reader.client),
