@@ -23,7 +23,7 @@ import { setUpAgents } from './agents/agents';
 import { type App, chooseTrustedProject, requireConnected } from './common/app';
 import { answerFlag, clearFlag, flagEntry } from './conversation/flag-commands';
 import { markDone } from './conversation/mark-done';
-import { eraseNote, replyToEntry, showAllNotes } from './conversation/reply-commands';
+import { eraseNote, replyToEntry, sendStance, showAllNotes } from './conversation/reply-commands';
 import { compareEntry, showHistory } from './entries/compare-entry';
 import { copyGuideLink, copyLink, openGuide, openGuideFolder } from './entries/entry-links';
 import * as feed from './entries/feed-commands';
@@ -194,7 +194,10 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
       const guide = toGuideAddress(args[0]);
       return guide === undefined ? withOpenEntry(copyLink)(...args) : copyGuideLink(app, guide);
     },
-    'ctxHub.feed.reply': withOpenEntry(replyToEntry),
+    'ctxHub.feed.reply': withOpenEntry((_, selected) => replyToEntry(app, selected)),
+    'ctxHub.feed.agree': withEntry((_, selected) => sendStance(app, selected, 'agree')),
+    'ctxHub.feed.object': withEntry((_, selected) => replyToEntry(app, selected, true)),
+    'ctxHub.feed.replyDone': withEntry((_, selected) => sendStance(app, selected, 'done')),
     'ctxHub.feed.eraseNote': withOpenEntry(eraseNote),
     'ctxHub.feed.showAllNotes': showAllNotes,
     'ctxHub.feed.flag': withOpenEntry((_, selected) => flagEntry(app, selected)),

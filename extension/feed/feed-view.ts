@@ -10,7 +10,7 @@ import { getSetting, setContext } from '../common/vscode-helpers';
 import { type FeedCounts, type FeedState, formatCount, formatFeedCounts } from '../project/connection-status';
 import type { WorkspaceProjects } from '../project/projects';
 import type { SelectedEntry } from './entries/entry-actions';
-import { describeFilter } from './model/feed-filter';
+import { describeFilter, matchesFilter } from './model/feed-filter';
 import { FOLDED_TASKS, UNREAD_GROUP } from './model/feed-groups';
 import { FeedModel, WHOLE_FEED } from './model/feed-model';
 import type { BurstRow, EntryRow, FeedRow, UnreadGroup } from './model/feed-rows';
@@ -34,8 +34,7 @@ const REDRAW_THROTTLE_MS = 300;
 const DEFER_MS = 60_000;
 const AGE_REFRESH_MS = 60_000;
 const FOR_YOU = 'For you';
-/** More unread rows than this get a heading for each project, because a narrow side bar cuts its name off in a row. */
-const MAX_UNGROUPED_UNREAD = 5;
+const OWN_TASKS = 'My tasks';
 
 export type ForYouRow = EntryRow | DocumentRow | UnsharedRow | SummaryRow;
 
@@ -52,7 +51,10 @@ interface GroupNode extends Group {
   readonly nodes: readonly FeedNode[];
 }
 
-export interface UnreadGroupNode extends GroupNode, Pick<UnreadGroup, 'unread'> {}
+export interface UnreadGroupNode extends GroupNode, Pick<UnreadGroup, 'unread'> {
+  /** Set if all of its rows are from one project. */
+  readonly onlyOrigin?: string | undefined;
+}
 
 type FeedNode =
   | GroupNode
@@ -280,7 +282,9 @@ export class FeedView implements vscode.Disposable {
       id,
     });
     if ('unread' in group) {
-      const description = group.unread.length === 0 ? '' : formatCount(group.unread.length);
+      const count = group.unread.length === 0 ? '' : formatCount(group.unread.length);
+      const description =
+        group.onlyOrigin === undefined ? count : `${count} from ${escapeLine(group.onlyOrigin)}`.trim();
       return Object.assign(item, { description, contextValue: 'unreadGroup' });
     }
     if (name !== FOR_YOU) return item;
@@ -289,6 +293,7 @@ export class FeedView implements vscode.Disposable {
 
   private buildRoots(): FeedNode[] {
     const { model, projects } = this;
+    if (model.filter.ownTasksOnly === true) return this.buildOwnTasks();
     const entryNodes = [...this.buildUnread(), ...this.buildPeriods(), ...this.buildTasks()];
     const isFilteredOut = entryNodes.length === 0 && !model.isEmpty && describeFilter(model.filter) !== '';
 
@@ -297,6 +302,14 @@ export class FeedView implements vscode.Disposable {
     nodes.push(...this.buildForYou(), ...entryNodes);
     if (isFilteredOut) nodes.push({ kind: 'noMatches' });
     return [...nodes, ...this.buildImports()];
+  }
+
+  private buildOwnTasks(): FeedNode[] {
+    const { ownTaskRows, filter } = this.model;
+    const nodes = ownTaskRows.filter(
+      ({ entry, unread }) => matchesFilter(filter, entry) && (unread || !filter.unreadOnly),
+    );
+    return nodes.length === 0 ? [{ kind: 'noMatches' }] : [{ kind: 'group', name: OWN_TASKS, nodes }];
   }
 
   private buildForYou(): GroupNode[] {
@@ -321,8 +334,10 @@ export class FeedView implements vscode.Disposable {
       const ownRows = projectRows.map((row) => ({ ...row, namesProject: false, namesAuthor: true }));
       return { ...toGroup(`${UNREAD_GROUP} in ${origin}`, ownRows, unreadByProject.get(origin) ?? []), origin };
     });
-    const nodes = rows.length > MAX_UNGROUPED_UNREAD ? projects : rows;
-    return [{ ...toGroup(UNREAD_GROUP, rows), nodes: restCount === 0 ? nodes : [...nodes, more] }];
+    // A narrow side bar cuts a project's name off in a row, so a heading has it. One project needs no second heading.
+    const onlyProject = projects.length === 1 && restCount === 0 ? projects[0] : undefined;
+    if (onlyProject !== undefined) return [{ ...toGroup(UNREAD_GROUP, rows), onlyOrigin: onlyProject.origin }];
+    return [{ ...toGroup(UNREAD_GROUP, rows), nodes: restCount === 0 ? projects : [...projects, more] }];
   }
 
   private buildTasks(): TasksNode[] {

@@ -2,9 +2,9 @@
 
 import { pluralize } from '../../core/base/units';
 import type { MentionId } from '../../core/model/entry/done-mentions';
-import { getPersonName } from '../../core/model/entry/entry';
+import { getPersonName, type Stance } from '../../core/model/entry/entry';
 import { formatNames } from '../../core/model/entry/mention-notice';
-import { describeReplyCount } from '../../core/model/entry/notes';
+import { describeReplyCount, formatMentioned } from '../../core/model/entry/notes';
 import { toPlainTitle, toSafeName } from '../../core/model/entry/untrusted-text';
 import type { ReceivedView } from '../../core/reading/view/entry-view';
 import { previewMention, previewNote } from '../../core/reading/view/previews';
@@ -15,8 +15,18 @@ export interface UnreadMessage extends MentionId {
   readonly entry: ReceivedView;
   readonly client: string;
   readonly isMention: boolean;
+  /** What its writer did, before the entry's title. */
+  readonly action: string;
   readonly getQuote: () => string | undefined;
 }
+
+const REPLY_ACTIONS: Readonly<Record<Stance | 'reply', string>> = {
+  reply: 'replied to',
+  agree: 'agreed to',
+  object: 'objected to',
+  done: 'has done',
+  reopen: 'reopened',
+};
 
 const MAX_TITLE_LENGTH = 60;
 const MAX_QUOTE_LENGTH = 160;
@@ -31,7 +41,8 @@ export function listUnreadMessages({ mentioned = [], replied = [] }: FeedReadSta
         ...note,
         entry,
         isMention: false,
-        getQuote: () => previewNote(note, MAX_QUOTE_LENGTH),
+        action: REPLY_ACTIONS[note.stance ?? 'reply'],
+        getQuote: () => previewNote(note, MAX_QUOTE_LENGTH) || undefined,
       });
   }
   for (const { entry, mentions } of mentioned) {
@@ -41,6 +52,7 @@ export function listUnreadMessages({ mentioned = [], replied = [] }: FeedReadSta
         ...mention,
         entry,
         isMention: true,
+        action: `mentioned ${formatMentioned(mention)} in`,
         getQuote: () => previewMention(mention, entry, MAX_QUOTE_LENGTH),
       });
   }
@@ -51,8 +63,7 @@ const getWriter = ({ client }: UnreadMessage): string => toSafeName(getPersonNam
 
 /** @param otherCount how many more have arrived on the same entry */
 export function describeMessage(message: UnreadMessage, otherCount: number): string {
-  const { entry, isMention } = message;
-  const action = isMention ? 'mentioned you in' : 'replied to';
+  const { entry, action } = message;
   const others = otherCount === 0 ? '' : ` (and ${otherCount} more)`;
   const heading = `${getWriter(message)} ${action} "${toPlainTitle(entry.title, MAX_TITLE_LENGTH)}"${others}`;
   const quote = message.getQuote();

@@ -236,7 +236,7 @@ export function getReviewActions(
   if (getField(entry.content, 'questions') === undefined)
     actions.push(createAction('Add Search Questions', { questions: `[${QUESTIONS_PROMPT}]` }));
   actions.push(createAction('Confirm Still Valid', buildConfirmedFields(today)));
-  actions.push(createAction('Retire Entry', buildRetiredFields(today)));
+  actions.push(createAction('Retire Entry', buildRetiredFields(entry.content, today)));
   return actions;
 }
 

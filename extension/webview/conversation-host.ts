@@ -1,7 +1,7 @@
 /** Connects a page's conversation to the extension, and keeps VS Code's keybindings away from a user who is writing. */
 
 import type { ConversationHost } from '../../core/reading/components/conversation';
-import { findReplyBox, focusReplyBox, hasDraft } from '../../core/reading/components/reply-box';
+import { chooseStance, findReplyBox, focusReplyBox, hasDraft } from '../../core/reading/components/reply-box';
 import { ask, getState, saveState } from './editor-api';
 import { stopRevealing } from './reveal-place';
 
@@ -9,16 +9,17 @@ export const createConversationHost = (draft: string): ConversationHost => ({
   loadDraft: async () => ({ text: await ask<string>({ kind: 'loadDraft', draft }), cursor: getState().cursor }),
   saveDraft: (text) => void ask({ kind: 'saveDraft', draft, text }),
   listUsers: () => ask<string[]>({ kind: 'listUsers' }),
-  send: (text) => ask<undefined>({ kind: 'send', draft, text }),
+  send: (text, stance) => ask<undefined>({ kind: 'send', draft, text, stance }),
   showAll: () => void ask({ kind: 'showAll' }),
   erase: ({ sequence }) => void ask({ kind: 'erase', sequence }),
   markDone: () => void ask({ kind: 'markDone' }),
 });
 
 /** @returns whether the page has a reply box */
-export function startWriting(): boolean {
+export function startWriting(isObjection = false): boolean {
   if (findReplyBox() === null) return false;
   stopRevealing();
+  if (isObjection) chooseStance('object');
   focusReplyBox();
   saveState({ isWriting: true });
   return true;

@@ -70,7 +70,7 @@ addEventListener('message', ({ data: message }: MessageEvent<MessageToPage>) => 
   if (message.kind === 'draw') draw(message.page);
   // The button knows the user's choices, and does nothing while it is disabled.
   if (message.kind === 'confirm') document.getElementById('confirm')?.click();
-  if (message.kind === 'focus' && startWriting()) post({ kind: 'focused' });
+  if (message.kind === 'focus' && startWriting(message.isObjection)) post({ kind: 'focused' });
 });
 // Diagrams need their script, and follow the theme.
 addEventListener('load', () => draw());

@@ -1,5 +1,6 @@
 /** The messages between the extension and the script of its pages. */
 
+import type { Stance } from '../../core/model/entry/entry';
 import type { ArticleData, CardButton, CardData, PageText } from '../../core/reading/page/page-data';
 import type { PageNode } from '../../core/reading/page/tree';
 
@@ -58,7 +59,8 @@ export type ShownPage = ArticlePage | InboxPage | QuestionPage | { readonly kind
 
 export type ConversationRequest =
   | { readonly kind: 'loadDraft'; readonly draft: string }
-  | { readonly kind: 'saveDraft' | 'send'; readonly draft: string; readonly text: string }
+  | { readonly kind: 'saveDraft'; readonly draft: string; readonly text: string }
+  | { readonly kind: 'send'; readonly draft: string; readonly text: string; readonly stance?: Stance | undefined }
   | { readonly kind: 'erase'; readonly sequence: number }
   | { readonly kind: 'listUsers' | 'showAll' | 'markDone' };
 
@@ -82,4 +84,5 @@ export type MessageFromPage =
 export type MessageToPage =
   | { readonly kind: 'draw'; readonly page: ShownPage }
   | { readonly kind: 'response'; readonly id: number; readonly value?: unknown; readonly problem?: string }
-  | { readonly kind: 'focus' | 'confirm' };
+  | { readonly kind: 'focus'; readonly isObjection: boolean }
+  | { readonly kind: 'confirm' };

@@ -29,8 +29,12 @@ function limitRecipients(recipients: readonly Recipient[]): Recipient[] {
   return [...users.slice(0, MAX_RECIPIENTS), { name: `and ${users.length - MAX_RECIPIENTS} others`, id: undefined }];
 }
 
-export function toMessageLine({ action, client, entry, recipients }: AddressedNews, hub: LinkedHub): MessageLine {
+const STANCE_EVENTS = { agree: 'agreed', object: 'objected', done: 'done', reopen: 'reopened' } as const;
+
+export function toMessageLine(news: AddressedNews, hub: LinkedHub): MessageLine {
+  const { action, client, entry, recipients } = news;
   let event: string = action;
+  if (news.stance !== undefined) event = STANCE_EVENTS[news.stance];
   if (action === 'replaced') event += ` with ${entry.successor}`;
   if (!isRepositoryClient(client)) event += ` by ${formatName(getPersonName(client))}`;
 

@@ -336,7 +336,8 @@ export class HiddenEntries {
     this.lastMarkSequence = line.sequence;
     const mark = parseMark(line);
     const { kind, origin, ids, notes, awaited = [], sequences = [] } = mark;
-    if (kind === 'reply') for (const id of ids) this.repliedVersions.set(line.sequence, { origin, id });
+    const hasReplyText = kind === 'reply' && mark.outdates === undefined;
+    if (hasReplyText) for (const id of ids) this.repliedVersions.set(line.sequence, { origin, id });
     if (notes !== undefined) for (const sequence of sequences) this.repliedVersions.delete(sequence);
 
     const keys = ids.map((id) => entryKey({ origin, id }));

@@ -33,6 +33,7 @@ export interface NoteLine extends Pick<StoredEntry, 'origin' | 'id' | 'sequence'
   /** When a hub first received it. */
   readonly at: string;
   readonly resent?: Resend | undefined;
+  readonly stance?: Mark['stance'];
   /** The version that it marks. */
   readonly entry: EntryName;
   /** False if it never had any, or it was erased. */
@@ -42,13 +43,13 @@ export interface NoteLine extends Pick<StoredEntry, 'origin' | 'id' | 'sequence'
 /** @returns undefined for any other mark */
 export function toNoteLine(line: StoredEntry, mark: Mark): NoteLine | undefined {
   const { origin, id, sequence, client, content } = line;
-  const { kind, resent } = mark;
-  if (!isNoteKind(kind)) return undefined;
+  const { kind, resent, stance } = mark;
+  if (!isNoteKind(kind) || mark.outdates !== undefined) return undefined;
 
   const entry = { origin: mark.origin, type: mark.type, id: mark.ids[0] ?? '' };
   // A flag without text has its kind, such as "outdated", as its content. An erased note has only spaces.
   const hasText = (kind === 'reply' || content !== kind) && content.trim() !== '';
-  return { origin, id, sequence, client, kind, at: resent?.at ?? line.received_at, resent, entry, hasText };
+  return { origin, id, sequence, client, kind, at: resent?.at ?? line.received_at, resent, stance, entry, hasText };
 }
 
 export class LogSummary {

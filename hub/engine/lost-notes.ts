@@ -4,7 +4,7 @@
  */
 
 import * as z from 'zod';
-import { ENTRY_TYPES, entryKey, FLAG_KINDS } from '../../core/model/entry/entry';
+import { ENTRY_TYPES, entryKey, FLAG_KINDS, STANCES } from '../../core/model/entry/entry';
 import { decodeMark } from '../../core/model/entry/mark-form';
 import type { AuditLine } from '../../core/model/protocol/responses';
 import { MARK_STATE, NOTE_STATE } from '../monitoring/audit-log';
@@ -24,6 +24,7 @@ const recordSchema = z.object({
   client: z.string(),
   kind: z.enum([...FLAG_KINDS, 'unflagged', 'reply']),
   format: z.literal('markdown').exactOptional(),
+  stance: z.enum(STANCES).exactOptional(),
   first_at: z.string(),
   entry_origin: z.string(),
   entry_type: z.enum(ENTRY_TYPES),
@@ -45,7 +46,8 @@ export function toNoteRecord(line: LogLine): NoteRecord | undefined {
 
   const { id, origin, client, kind, at, entry } = note;
   const target = { entry_origin: entry.origin, entry_type: entry.type, entry_id: entry.id };
-  return { id, origin, client, kind, ...(mark.format && { format: mark.format }), first_at: at, ...target };
+  const details = { ...(mark.format && { format: mark.format }), ...(mark.stance && { stance: mark.stance }) };
+  return { id, origin, client, kind, ...details, first_at: at, ...target };
 }
 
 /** An item is immutable, and every new note is looked up in it. */

@@ -42,7 +42,7 @@ async function isOvertaken(log: MarkedLog, { kind, origin, type, ids }: Mark, at
  */
 export async function storeReturningNote(log: MarkedLog, note: StampedMark, at: string): Promise<ReturnOutcome> {
   const { engine, summary, hiddenEntries } = log;
-  const { kind, origin, type, ids, format } = decodeMark(note.mark);
+  const { kind, origin, type, ids, format, stance, outdates } = decodeMark(note.mark);
   const [id = ''] = ids;
   if (!isNoteKind(kind) || !isEntryId(note.id) || !isTimestamp(note.timestamp) || !isTimestamp(at))
     throw new HubError('invalid', 'It is not a valid reply, flag or answer.');
@@ -53,7 +53,7 @@ export async function storeReturningNote(log: MarkedLog, note: StampedMark, at: 
   if (hiddenEntries.isRedacted({ origin, id }) || (isErased && kind === 'reply')) return 'erased';
   if ((await engine.find({ origin, id }))?.type !== type) return 'lacks entry';
 
-  const mark = { kind, origin, type, ids: [id], format };
+  const mark = { kind, origin, type, ids: [id], format, stance, outdates };
   const resent = { at, ...((await isOvertaken(log, mark, at)) && { overtaken: true as const }) };
   // Erasing a flag or an answer takes only its text.
   const line = { ...note, content: isErased ? kind : note.content, mark: encodeMark({ ...mark, resent }) };
@@ -109,11 +109,12 @@ export async function resendNote(log: MarkedLog, id: string, text: string, clien
   const note = readLostNotes(log.engine).get(id);
   if (note === undefined || !isNoteBy(note, client)) return;
 
-  const { origin, kind, format, first_at: at } = note;
+  const { origin, kind, format, stance, first_at: at } = note;
   // Another machine of the writer may still have the text.
   if (text === '' && kind === 'reply') return addLostNotes(log.engine, [{ ...note, is_erased: true }]);
   if (kind !== 'reply') checkReason(text);
   const content = kind === 'reply' ? parseReplyText(text) : text || kind;
-  const mark = encodeMark({ kind, origin: note.entry_origin, type: note.entry_type, ids: [note.entry_id], format });
+  const target = { origin: note.entry_origin, type: note.entry_type, ids: [note.entry_id] };
+  const mark = encodeMark({ kind, ...target, format, stance });
   await storeReturningNote(log, { id, origin, client: note.client, timestamp: at, content, mark }, at);
 }

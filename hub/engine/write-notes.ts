@@ -2,7 +2,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { HubError } from '../../core/base/errors';
-import { entryKey, type EntryName } from '../../core/model/entry/entry';
+import { entryKey, type EntryName, type Stance } from '../../core/model/entry/entry';
 import { encodeMark } from '../../core/model/entry/mark-form';
 import { isNoteBy, type ReplyText } from '../../core/model/entry/notes';
 import { toSafeName } from '../../core/model/entry/untrusted-text';
@@ -61,12 +61,12 @@ export async function eraseLateNote({ engine, summary }: NoteContext, version: V
 }
 
 /** Finds the version's last note, if it is this very reply. */
-async function findSameReply(context: NoteContext, version: EntryName, text: string): Promise<NoteLine | undefined> {
+async function findSameReply(context: NoteContext, version: EntryName, reply: NewReply): Promise<NoteLine | undefined> {
   const { engine, summary, author } = context;
   const lastNote = (await summary.findNotes([entryKey(version)])).at(-1);
   if (lastNote?.kind !== 'reply' || lastNote.client !== author.client) return undefined;
-  const line = await engine.find(lastNote);
-  return line !== undefined && parseStoredEntry(line).content === text ? lastNote : undefined;
+  const line = lastNote.stance === reply.stance ? await engine.find(lastNote) : undefined;
+  return line !== undefined && parseStoredEntry(line).content === reply.text ? lastNote : undefined;
 }
 
 /**
@@ -85,25 +85,46 @@ export async function findEarlierAttempt(context: NoteContext, id: string | unde
 }
 
 export interface NewReply extends ReplyText {
+  readonly stance?: Stance | undefined;
   readonly note_id?: string | undefined;
+}
+
+const isVote = (stance: Stance | undefined): boolean => stance === 'agree' || stance === 'object';
+
+/** Finds the user's last agreement or objection on any version of an entry. */
+async function findLastVote({ summary, author }: NoteContext, version: EntryName): Promise<NoteLine | undefined> {
+  const notes = await summary.findNotes([...(await summary.findVersions(entryKey(version)))]);
+  return notes.findLast((note) => isVote(note.stance) && isNoteBy(note, author.client));
+}
+
+/** Records that a vote no longer counts, whatever becomes of the one that has replaced it. See `Mark.outdates`. */
+async function outdateVote({ engine, author }: NoteContext, { id: outdates, entry }: NoteLine): Promise<void> {
+  const { origin, type, id } = entry;
+  const mark = encodeMark({ kind: 'reply', origin, type, ids: [id], outdates });
+  await appendMark(engine, { origin, client: author.client, content: 'outdated', mark });
 }
 
 /** Stores a reply, unless the hub has its ID or it repeats the last note, so that a retried request adds nothing. */
 export async function storeReply(
   context: NoteContext,
   version: EntryName,
-  { text, format, note_id }: NewReply,
+  reply: NewReply,
 ): Promise<{ readonly sequence: number; readonly note_id: string; readonly repeated?: true }> {
+  const { text, format, stance, note_id } = reply;
   await checkTakesNotes(context, version);
-  const sameReply = (await findEarlierAttempt(context, note_id)) ?? (await findSameReply(context, version, text));
+  if (stance !== undefined && isVote(stance) === (version.type === 'task'))
+    throw new HubError('invalid', `A reply to a ${version.type} can't have the stance "${stance}".`);
+  const sameReply = (await findEarlierAttempt(context, note_id)) ?? (await findSameReply(context, version, reply));
   if (sameReply !== undefined) return { sequence: sameReply.sequence, note_id: sameReply.id, repeated: true };
 
   const { origin, type, id } = version;
-  const mark = encodeMark({ kind: 'reply', origin, type, ids: [id], format });
+  const mark = encodeMark({ kind: 'reply', origin, type, ids: [id], format, stance });
+  const lastVote = isVote(stance) ? await findLastVote(context, version) : undefined;
   const noteId = note_id ?? randomUUID();
   const line = { origin, client: context.author.client, content: text, mark };
   const sequence = await appendMark(context.engine, line, noteId);
   await eraseLateNote(context, version);
+  if (lastVote?.hasText === true) await outdateVote(context, lastVote);
   return { sequence, note_id: noteId };
 }
 

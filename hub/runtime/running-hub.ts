@@ -58,6 +58,7 @@ import {
 import type { HubContext } from '../server/common/hub-context';
 import { RateLimiter } from '../server/common/rate-limiter';
 import { findMentionState } from '../server/conversations/for-you';
+import { findUserList } from '../server/conversations/mention-names';
 import { DailyQuota } from '../server/entries/daily-quota';
 import { EntryMarker } from '../server/entries/entry-marker';
 import { Feed } from '../server/entries/feed';
@@ -83,6 +84,7 @@ import { isRemovedUser } from '../state/user-rows';
 import { moveDoneLists } from '../upgrade/done-lists';
 import { eraseLeftoverReplies } from '../upgrade/leftover-replies';
 import { shareLists } from '../upgrade/share-lists';
+import { startTeamMentions } from '../upgrade/team-mentions';
 import { UpgradeJob } from '../upgrade/upgrade-job';
 import { HubStats, type NodeSample, toNodeSamples, toPersonRows } from '../web-data/hub-stats';
 import { IndexService } from '../web-data/index-service';
@@ -220,6 +222,7 @@ export class RunningHub {
       toPublicLines: (lines) => hiddenEntries.toPublicLines(lines),
       listArchivedProjects: engine.clients.listArchivedProjects,
       findHeldFiles: (reader) => findReadableHeldFiles(engine.clients, reader),
+      findUsers: (reader) => findUserList(engine.clients.table, reader),
       warn: (err) => log.error({ err }, 'the search index worker failed; it will restart on the next query'),
       report: (cause) => alerts.report('search index', cause),
     });
@@ -264,7 +267,9 @@ export class RunningHub {
     });
 
     const { gate, lastSeen, quota } = context;
+    const startedAt = new Date().toISOString();
     this.upgradeJobs = [
+      new UpgradeJob(engine, () => startTeamMentions(engine, startedAt), crash),
       new UpgradeJob(engine, () => eraseLeftoverReplies(engine, context.summary, hiddenEntries), crash),
       new UpgradeJob(engine, () => moveDoneLists(engine).then(() => true), crash),
     ];

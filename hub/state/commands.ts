@@ -196,7 +196,7 @@ export type CommandFields<Kind extends Command['kind']> = Omit<Extract<Command, 
  * The version of the commands and of their effect. Nodes work together only if theirs are equal. Raise it with any change
  * that would make two builds apply a command differently, or store shared state differently.
  */
-export const COMMAND_VERSION = 14;
+export const COMMAND_VERSION = 15;
 
 /**
  * Returns the keys of the entries that the commands refer to. These keys must be looked up in the log before planning.

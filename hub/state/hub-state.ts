@@ -301,8 +301,9 @@ class BatchPlanner {
       return { kind: 'marked', sequence: existingMark.sequence };
     }
 
-    const { kind, origin, type, ids, notes, restates, awaited, parents, note_ids, person, format, resent, moved_to } =
-      decodeMark(stampedMark.mark);
+    const decodedMark = decodeMark(stampedMark.mark);
+    const { kind, origin, type, ids, notes, restates, awaited, parents, note_ids, person } = decodedMark;
+    const { format, stance, outdates, resent, moved_to } = decodedMark;
     const conflict = takesIds === true ? this.addPlaceholders(stampedMark) : undefined;
     if (conflict !== undefined) return { kind: 'refused', error: conflict };
 
@@ -325,6 +326,8 @@ class BatchPlanner {
       ...(note_ids && { note_ids }),
       ...(person !== undefined && { person }),
       ...(format && { format }),
+      ...(stance && { stance }),
+      ...(outdates && { outdates }),
       ...(resent && { resent }),
       ...(moved_to !== undefined && { moved_to }),
     };

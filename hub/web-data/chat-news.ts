@@ -8,19 +8,24 @@ import { IN_LIST } from '../../core/machine/cache-db/reply-table';
 import { CachedVersions } from '../../core/machine/cache-db/version-source';
 import type { Sqlite } from '../../core/machine/database/sqlite';
 import { isBacklog, isResent } from '../../core/model/entry/backlog';
-import { ENTRY_TYPES, type EntryName, getPersonName, getTitle } from '../../core/model/entry/entry';
+import {
+  ENTRY_TYPES,
+  type EntryName,
+  getPersonName,
+  getTitle,
+  parseStance,
+  type Stance,
+} from '../../core/model/entry/entry';
 import { getEntryKind } from '../../core/model/entry/entry-kind';
 import { formatEntryName, formatKindAndName } from '../../core/model/entry/entry-name';
 import { sortNotes } from '../../core/model/entry/notes';
+import { type EntryEvent, isOpenProposal } from '../../core/model/entry/stage';
 import { toPlainTitle } from '../../core/model/entry/untrusted-text';
 import { parseRecordContent } from '../../core/model/fields/record-content';
-import { findRejection } from '../../core/model/fields/status-doubt';
 import { findTextMention, listInvolvedUsers, type WrittenNote } from '../../core/model/lifecycle/audience';
+import { getEntryState, nameEvent } from '../../core/model/lifecycle/entry-event';
 import { type Lifecycle, type Version, type VersionName } from '../../core/model/lifecycle/lifecycle';
 import { canRead, type ReadFilter } from '../../core/model/protocol/read-access';
-
-type StageChange = 'shared' | 'drafted' | 'proposed' | 'accepted' | 'merged' | 'restored' | EndChange;
-type EndChange = 'replaced' | 'rejected' | 'retired';
 
 /** An entry as a post shows it. The ID is that of the version whose title this is. */
 interface PostedEntry extends EntryName {
@@ -35,7 +40,9 @@ interface PostedEntry extends EntryName {
 }
 
 export interface ChatNews {
-  readonly action: StageChange | 'mention' | 'reply';
+  readonly action: EntryEvent | 'mention' | 'reply';
+  /** Only for a reply. */
+  readonly stance?: Stance | undefined;
   /** The line of the log that has brought it. */
   readonly sequence: number;
   readonly client: string;
@@ -55,6 +62,7 @@ export interface LogRange {
 
 interface NoteRow extends VersionName, WrittenNote {
   readonly type: string;
+  readonly stance: Stance | undefined;
 }
 
 function toPostedEntry({ shown, versions, fields }: Lifecycle): PostedEntry {
@@ -65,27 +73,23 @@ function toPostedEntry({ shown, versions, fields }: Lifecycle): PostedEntry {
   return { origin, type, id, name, title: toPlainTitle(getTitle(content)), number, firstId, successor };
 }
 
-function nameEnd({ fields, shown }: Lifecycle): EndChange {
-  if (fields.successor !== undefined) return 'replaced';
-  const record = parseRecordContent(shown.content);
-  return record !== undefined && findRejection(record) !== undefined ? 'rejected' : 'retired';
-}
+/** Returns the stage that a chat goes by. A proposal is the same news on its branch and merged. */
+const getPostedStage = (entry: Lifecycle | undefined): string | undefined =>
+  entry !== undefined && isOpenProposal(entry.fields) ? 'proposed' : entry?.fields.stage;
 
 /**
- * Names the way from one stage to another.
+ * Names the event that has given an entry its stage, if that is news for a chat. A draft isn't, until it is merged.
  * @param before undefined if readers didn't have the entry
  */
-function findStageChange(before: Lifecycle | undefined, after: Lifecycle): StageChange | undefined {
-  const oldStage = before?.fields.stage;
-  const { stage } = after.fields;
-  if (after.shown.type === 'task') return undefined;
-
-  if (stage === 'draft') return oldStage === undefined ? 'drafted' : undefined;
-  if (stage === 'proposed') return 'proposed';
-  if (stage === 'obsolete') return nameEnd(after);
-  if (oldStage === undefined) return 'shared';
-  if (oldStage === 'obsolete') return 'restored';
-  return oldStage === 'draft' && after.news?.isAcceptance !== true ? 'merged' : 'accepted';
+function findPostedEvent(before: Lifecycle | undefined, after: Lifecycle): EntryEvent | undefined {
+  const { shown, news, fields } = after;
+  const stage = getPostedStage(after);
+  if (shown.type === 'task' || (stage === 'draft' && before !== undefined)) return undefined;
+  // The chat never had a plain draft, so its end says nothing there.
+  if (stage === 'obsolete' && getPostedStage(before) === 'draft' && news?.event !== 'rejected') return undefined;
+  if (stage === 'obsolete' && fields.successor !== undefined) return 'replaced';
+  const isNew = before === undefined && news?.event !== 'accepted';
+  return isNew ? nameEvent(undefined, getEntryState(shown)) : news?.event;
 }
 
 class ChatNewsScan {
@@ -175,7 +179,7 @@ class ChatNewsScan {
     for (const version of after.versions.slice(0, -1)) {
       if (!this.freshSequences.has(version.sequence)) continue;
       const entry = this.getSource(version.sequence).lifecycles.find(version);
-      if (entry?.fields.stage === after.fields.stage) return entry;
+      if (entry !== undefined && getPostedStage(entry) === getPostedStage(after)) return entry;
     }
     return after;
   }
@@ -188,10 +192,10 @@ class ChatNewsScan {
       ...item,
       missingId,
     }));
-    if (before?.fields.stage === after.fields.stage) return mentionNews;
+    if (getPostedStage(before) === getPostedStage(after)) return mentionNews;
 
     const changed = this.findAtStageChange(after);
-    const action = findStageChange(before, changed);
+    const action = findPostedEvent(before, changed);
     const { news } = changed;
     if (action === undefined || news === undefined || !this.freshSequences.has(news.sequence)) return mentionNews;
 
@@ -244,15 +248,17 @@ class ChatNewsScan {
       const involved = [...listInvolvedUsers(note, involvement)];
       const isOwnEntry = getPersonName(client) === getPersonName(author ?? '');
       const isNoteToSelf = isOwnEntry && involved.length === 1 && item.mentions.length === 0;
-      return isNoteToSelf ? [] : [{ ...item, action: 'reply', involved }];
+      // An agreement needs no answer, so it pings only the author.
+      const told = note.stance === 'agree' ? [...listInvolvedUsers(note, { ...involvement, notes: [] })] : involved;
+      return isNoteToSelf ? [] : [{ ...item, action: 'reply', stance: note.stance, involved: told }];
     });
   }
 
   /** Selects the replies, flags and answers that the chat may read, oldest first. */
   private selectNotes(condition: string, first: number | string, second: number | string): NoteRow[] {
     const columns = 'sequence, origin, version_id, type, client, at, is_resent';
-    const query = `select ${columns}, 'reply' kind from replies where ${condition}
-      union all select ${columns}, kind from notes where ${condition} order by sequence`;
+    const query = `select ${columns}, 'reply' kind, stance from replies where ${condition}
+      union all select ${columns}, kind, null from notes where ${condition} order by sequence`;
     const notes = this.sql.all(query, first, second, first, second).map((row): NoteRow => ({
       sequence: Number(row['sequence']),
       origin: String(row['origin']),
@@ -260,6 +266,7 @@ class ChatNewsScan {
       type: String(row['type']),
       client: String(row['client']),
       kind: row['kind'] as NoteRow['kind'],
+      stance: parseStance(row['stance']),
       at: String(row['at']),
       isResent: row['is_resent'] === 1 || undefined,
     }));

@@ -34,8 +34,10 @@ import { getUtcTimestamp } from '../../core/model/entry/entry-time';
 import type { HeldFiles } from '../../core/model/entry/held-files';
 import { listCorrections } from '../../core/model/entry/search-corrections';
 import { getStage } from '../../core/model/entry/stage';
+import { getNewsLabel } from '../../core/model/entry/stage-notes';
 import { toSingleLine, toTitleLine, escapeInvisible } from '../../core/model/entry/untrusted-text';
 import { skipWithheldVersions, type WithheldVersion } from '../../core/model/entry/version-chains';
+import { addAwaited, type UserList } from '../../core/model/lifecycle/asked-users';
 import type { Recipient } from '../../core/model/lifecycle/audience';
 import { listLinkIds } from '../../core/model/protocol/entry-link';
 import { describeUnsearched, type GuideCoverage, HELD_GUIDE_NOTICE } from '../../core/model/protocol/guide-search';
@@ -143,6 +145,7 @@ export interface AgentResult {
 export interface IndexReader extends ReadFilter {
   readonly heldFiles?: HeldFiles | undefined;
   readonly archivedProjects?: readonly string[];
+  readonly users?: UserList | undefined;
   /** The readable projects that publish guides. */
   readonly guideProjects?: readonly string[];
 }
@@ -150,7 +153,7 @@ export interface IndexReader extends ReadFilter {
 /** One reader's view of the index during a query. */
 interface ReaderView {
   readonly sql: Sqlite;
-  readonly reader: ReadFilter;
+  readonly reader: IndexReader;
   readonly entries: EntryReader;
   readonly meaning: Meaning | undefined;
 }
@@ -265,6 +268,7 @@ function createRowBuilder(
       news_sequence: entry.news?.sequence,
       reason: findRetirementReason(entry),
       reply_count: entry.reply_count,
+      news_label: getNewsLabel(entry),
       standing: toReleasedText(entry).standing,
       stage: getStage(entry),
       warnings,
@@ -520,7 +524,7 @@ export class EntryIndex {
       const matchesById = requestedEntries.map((matches) => matches.flatMap((match) => selectStoredEntry(view, match)));
       const entries = matchesById.flatMap((versions, index) =>
         versions.map((version) => {
-          const entry = toAgentEntry(view, this.projectIndex.markForgotten(view, toShownEntry(view, version)));
+          const entry = toAgentEntry(view, this.describeInFull(view, version));
           return {
             ...entry,
             content: addReferenceTitles(sql, entry, reader, true),
@@ -610,9 +614,14 @@ export class EntryIndex {
     return counts;
   }
 
+  private describeInFull(view: ReaderView, version: StoredEntry): ShownEntry {
+    const entry = this.projectIndex.markForgotten(view, toShownEntry(view, version));
+    return addAwaited(entry, entry.origin, view.reader.users);
+  }
+
   private buildEntryDetail(view: ReaderView, version: StoredEntry, isHidden = false, noteLimit?: number): EntryDetail {
     const { sql, reader } = view;
-    const entry = this.projectIndex.markForgotten(view, toShownEntry(view, version));
+    const entry = this.describeInFull(view, version);
     const { id, origin, client, timestamp, digest, sequence, supersedes, content } = entry;
     const selectLinks = (condition: string, value: SqlValue): readonly EntryLink[] =>
       selectEntriesWhere(sql, reader, `origin = ? and ${condition}`, origin, value).map((other) =>

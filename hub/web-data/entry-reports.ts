@@ -43,9 +43,9 @@ export const toLinkedParts = (
   });
 
 function toNoteRow(note: Note): EntryDetail['notes'][number] {
-  const { sequence, kind, client, at, format, isOpen } = note;
+  const { sequence, kind, client, at, format, stance, isOpen } = note;
   const text = kind === 'reply' ? escapeInvisible(note.text) : formatNoteText(note.text);
-  return { sequence, kind, client, at, summary: describeNote(note), text, format, open: isOpen };
+  return { sequence, kind, client, at, summary: describeNote(note), text, format, stance, open: isOpen };
 }
 
 type PageNotes = Pick<EntryDetail, 'notes' | 'omitted_notes' | 'conversation' | 'omitted_from_conversation'>;

@@ -13,7 +13,8 @@ import { ENTRY_TYPES, type EntryType, type StoredEntry, getTitle } from '../../c
 import { ENTRY_KINDS, type EntryKind, getEntryKind, toEntryType } from '../../core/model/entry/entry-kind';
 import { getUtcTimestamp } from '../../core/model/entry/entry-time';
 import { isRuleEntryId } from '../../core/model/entry/rule-id';
-import type { LifecycleFields } from '../../core/model/entry/stage';
+import { getStateLabel, type LifecycleFields } from '../../core/model/entry/stage';
+import { describeProposalBranch } from '../../core/model/entry/stage-notes';
 import { findFinishedState } from '../../core/model/entry/status';
 import { toTitleLine, toPlainTitle } from '../../core/model/entry/untrusted-text';
 import { STATUS_MARKER } from '../../core/model/fields/markers';
@@ -33,6 +34,7 @@ import {
 import { computeFindings } from '../../core/reading/review/findings';
 import type { EntryQuery } from '../../core/reading/view/entry-query';
 import type { ReceivedView } from '../../core/reading/view/entry-view';
+import { isQuietProposal, listOpenProposals } from '../../core/reading/view/open-proposals';
 
 /** Matches the entries that were shared as records by mistake. They aren't listed. */
 const MISTAKEN_CONDITION = `instr(line, '\\n${STATUS_MARKER}${NOT_A_RECORD_STATUS}')`;
@@ -108,6 +110,9 @@ export function toEntryLink(entry: (StoredEntry & LifecycleFields) | ReceivedVie
   return {
     sequence,
     stage,
+    state:
+      stage === undefined || stage === 'current' ? undefined : getStateLabel({ ...entry, superseded_by: undefined }),
+    tally: 'tally' in entry ? entry.tally : undefined,
     rejection,
     replaced: entry.successor && true,
     finished: type === 'task' ? findFinishedState(content) : undefined,
@@ -326,7 +331,7 @@ export function buildProjectRows(
   return rows.sort((a, b) => (a.last_at < b.last_at ? 1 : -1));
 }
 
-const toOverviewRow = (entry: ReceivedView): OverviewRow => ({
+export const toOverviewRow = (entry: ReceivedView): OverviewRow => ({
   ...toEntryLink(entry),
   origin: entry.origin,
   news_at: entry.news?.at,
@@ -338,6 +343,7 @@ const isListedForDraft = ({ news, sequence, proposed }: ReceivedView): boolean =
 
 function findOpenProposals(
   sql: Sqlite,
+  nowMs: number,
   reader: ReadFilter,
   entries: EntryReader,
 ): Pick<Overview, 'proposals' | 'more_proposals'> {
@@ -345,11 +351,12 @@ function findOpenProposals(
     and origin not in (select value from json_each(?)) order by ${LISTED_TIME} desc, sequence desc limit ${MAX_SCANNED_ROWS + 1}`;
   const condition = `sequence in (${subquery}) order by ${LISTED_TIME} desc, sequence desc`;
   const candidates = selectEntriesWhere(sql, reader, condition, JSON.stringify([...entries.getArchivedProjects()]));
-  const proposals = candidates
-    .slice(0, MAX_SCANNED_ROWS)
-    .map((entry) => entries.describeVersion(entry))
-    .filter(({ stage, dormant }) => stage === 'proposed' && dormant !== true)
-    .map(toOverviewRow);
+  const described = candidates.slice(0, MAX_SCANNED_ROWS).map((entry) => entries.describeVersion(entry));
+  const proposals = listOpenProposals(described).map((entry) => ({
+    ...toOverviewRow(entry),
+    note: describeProposalBranch(entry),
+    ...(isQuietProposal(entry, nowMs) && { quiet: true as const }),
+  }));
   return { proposals, more_proposals: candidates.length > MAX_SCANNED_ROWS };
 }
 
@@ -391,7 +398,7 @@ export function buildOverview(
   return {
     projects: new Set(counts.map(getOrigin)).size,
     weeks,
-    ...findOpenProposals(sql, reader, entries),
+    ...findOpenProposals(sql, nowMs, reader, entries),
     decided: recentDecisions,
     look: reviewRows,
   };

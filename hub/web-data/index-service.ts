@@ -77,6 +77,7 @@ interface IndexServiceDeps {
   readonly toPublicLines: (lines: readonly LogLine[]) => readonly LogLine[];
   readonly findHeldFiles: (reader: ReadFilter) => HeldFiles | undefined;
   readonly listArchivedProjects: () => readonly string[];
+  readonly findUsers: (reader: ReadFilter) => IndexReader['users'];
   /** Reports a non-fatal error that leaves the web UI's results incomplete. */
   readonly warn: (error: unknown) => void;
   /** Raises the health alert for an unusable index, or clears it. */
@@ -288,6 +289,7 @@ export class IndexService {
       ...reader,
       archivedProjects: this.deps.listArchivedProjects(),
       heldFiles: this.deps.findHeldFiles(reader),
+      users: this.deps.findUsers(reader),
     };
   }
 

@@ -9,6 +9,7 @@ import type { Sqlite } from '../../core/machine/database/sqlite';
 import type { StoredEntry } from '../../core/model/entry/entry';
 import { formatEntryName } from '../../core/model/entry/entry-name';
 import { parseFileVia } from '../../core/model/entry/file-via';
+import { getStateLabel } from '../../core/model/entry/stage';
 import { toPlainTitle, toSingleLine } from '../../core/model/entry/untrusted-text';
 import { listReplacementChain } from '../../core/model/lifecycle/replacement-chain';
 import type { ReadFilter } from '../../core/model/protocol/read-access';
@@ -71,6 +72,7 @@ function toIndexRow(entry: ReceivedView): IndexRow {
     number,
     kind,
     stage,
+    ...(stage === 'draft' && { state: getStateLabel(entry) }),
     label,
     date,
     held,

@@ -2,6 +2,7 @@
 
 import type { EntryReader } from '../../core/machine/cache-db/entry-reader';
 import { selectForYou } from '../../core/machine/cache-db/for-you';
+import { ReplyQueries } from '../../core/machine/cache-db/reply-queries';
 import type { Sqlite } from '../../core/machine/database/sqlite';
 import { getOldestMentionTime } from '../../core/model/entry/done-mentions';
 import type { Recipient } from '../../core/model/lifecycle/audience';
@@ -39,25 +40,28 @@ export function selectUnsubscribed(
       ?.some((version) => !canRead(filter, version) || (version.received_at ?? '') < since) === true;
 
   // Only the client knows what was read. It also keeps an entry whose mention was just answered, whose page is open.
-  const { mentioned, replied, answers, flags, proposals } = selectForYou(sql, entries, recipient, {
+  const { mentioned, replied, answers, flags, proposals, tasks } = selectForYou(sql, entries, recipient, {
     nowMs,
     replyRange: { afterSequence: 0, since: getOldestMentionTime(nowMs) },
     project,
     listsProposals: true,
+    listsTasks: true,
     isSelected: isUnsubscribed,
     listsRead: true,
     listsClosed: true,
     limit: MAX_ENTRIES + 1,
   });
-  const waiting = [...flags, ...proposals].filter(isUnsubscribed);
+  const waiting = [...flags, ...proposals, ...tasks].filter(isUnsubscribed);
   const all = [...[...mentioned, ...replied, ...answers].map(({ entry }) => entry), ...waiting];
   const distinct = [...new Map(all.map((entry) => [entry.sequence, entry])).values()];
 
   const listSequences = (entry: ReceivedView): number[] => {
     const { notes } = entries.loadConversation(entry, MAX_NOTES);
     const mentions = mentioned.find((other) => other.entry.sequence === entry.sequence)?.mentions ?? [];
-    const lines = [...(entries.shared.findVersions(entry) ?? []), ...notes, ...mentions.slice(-MAX_NOTES)];
-    return [...new Set(lines.map(({ sequence }) => sequence))].filter((sequence) => sequence > 0);
+    const versions = entries.shared.findVersions(entry);
+    const lines = [...(versions ?? []), ...notes, ...mentions.slice(-MAX_NOTES)];
+    const stanceLines = versions === undefined ? [] : new ReplyQueries(sql, entries.shared).listStanceLines(versions);
+    return [...new Set([...lines.map(({ sequence }) => sequence), ...stanceLines])].filter((sequence) => sequence > 0);
   };
   return {
     sequencesByEntry: distinct.slice(0, MAX_ENTRIES).map(listSequences),

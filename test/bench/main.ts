@@ -32,6 +32,7 @@ import { replayGroup } from './groups/replay';
 import { semanticGroup } from './groups/semantic';
 import { shareToSeenGroup } from './groups/share-to-seen';
 import { startupGroup } from './groups/startup';
+import { teamsGroup } from './groups/teams';
 import { describeMachine } from './machine';
 import { findPeers, describePeers } from './peers/peers';
 import { Place } from './place';
@@ -66,6 +67,7 @@ const GROUPS: Readonly<Record<string, Group>> = {
   'share-to-seen': shareToSeenGroup,
   chat: chatGroup,
   positions: positionsGroup,
+  teams: teamsGroup,
   cluster: clusterGroup,
   postgres: postgresGroup,
 };

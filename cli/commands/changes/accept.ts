@@ -3,18 +3,21 @@
 import type { Command } from 'commander';
 import { HubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
+import { shellCommand } from '../../../core/base/shell-quote';
 import { pluralize } from '../../../core/base/units';
-import { findUnreadReplies, saveReadPositions } from '../../../core/client/catalog/user-feed';
+import { findRepliesBeforeAccepting, saveReadPositions } from '../../../core/client/catalog/user-feed';
 import type { StepResult } from '../../../core/client/operations/change';
 import type { Checkout } from '../../../core/client/operations/checkout';
+import type { AcceptPlan } from '../../../core/client/operations/plan-accept';
 import { createPrompter, type InputFlags } from '../../../core/machine/terminal/prompts';
 import { keepNewestNotes } from '../../../core/model/entry/notes';
 import { getAcceptanceLabel } from '../../../core/model/entry/stage-notes';
+import { describeTally } from '../../../core/model/entry/tally';
 import { chooseWording } from '../../../core/model/entry/wording';
 import { capitalize } from '../../../core/model/fields/labels';
 import { toPositions } from '../../../core/model/lifecycle/audience';
 import { IDENTIFIER_HELP } from '../../common/entry-options';
-import { addCommand, printResult, sanitizeTitle } from '../../common/output';
+import { addCommand, printResult, sanitizeLine, sanitizeTitle } from '../../common/output';
 import { getTerminalStyle } from '../../common/terminal-style';
 import type { CommandContext } from '../common/command-context';
 import { openCurrentCheckout, requireOwnId } from '../common/own-item';
@@ -27,47 +30,74 @@ const toJson = ({ id, title, outcome }: StepResult): object => ({
   ...(outcome && { share: shareOutcomeToJson(outcome) }),
 });
 
-/**
- * Prints the entry's unread replies, because one may be an objection. A script isn't stopped by them.
- * @throws HubError `usage` if the user then declines
- */
-async function showUnreadReplies({ catalog }: Checkout, id: string, flags: InputFlags, io: ProgramIo): Promise<void> {
-  const { entry, replies } = (await findUnreadReplies(catalog, id)) ?? {};
-  if (entry === undefined || replies === undefined) return;
-
-  const { notes, omitted } = keepNewestNotes(replies);
-  const lines = [`${pluralize(replies.length, 'unread reply', 'unread replies')} to ${sanitizeTitle(entry.title)}:`];
-  if (omitted > 0)
-    lines.push(`    ${pluralize(omitted, 'earlier reply', 'earlier replies')}: ctx show ${entry.number} --all-notes`);
-  for (const reply of notes) lines.push(...quoteReply(reply, entry, getTerminalStyle(io)));
-  io.stderr(`${lines.join('\n')}\n`);
-
-  const prompter = createPrompter(flags, io);
-  if (prompter === undefined) return;
-  await saveReadPositions(catalog.reader, io.env, toPositions(entry, notes, 'read'));
-  if (!(await prompter.confirm('Accept it anyway?'))) throw new HubError('usage', 'Nothing was accepted.');
+interface AcceptFlags extends InputFlags {
+  readonly message?: string;
 }
 
-async function runAccept(reference: string, flags: InputFlags, context: CommandContext): Promise<void> {
+/**
+ * Prints the entry's objections and unread replies. A script isn't stopped by them.
+ * @returns whether the entry has any replies
+ * @throws HubError `usage` if the user then declines
+ */
+async function showReplies(
+  { catalog }: Checkout,
+  plan: AcceptPlan,
+  flags: InputFlags,
+  io: ProgramIo,
+): Promise<boolean> {
+  const { entry, objections = [], unread = [] } = (await findRepliesBeforeAccepting(catalog, plan)) ?? {};
+  if (entry === undefined) return false;
+  const style = getTerminalStyle(io);
+  const title = sanitizeTitle(entry.title);
+
+  const lines: string[] = [];
+  if (objections.length > 0) lines.push(`${pluralize(objections.length, 'open objection')} to ${title}:`);
+  for (const objection of objections) lines.push(...quoteReply(objection, entry, style));
+  const { notes, omitted } = keepNewestNotes(unread);
+  if (unread.length > 0) lines.push(`${pluralize(unread.length, 'unread reply', 'unread replies')} to ${title}:`);
+  if (omitted > 0)
+    lines.push(`    ${pluralize(omitted, 'earlier reply', 'earlier replies')}: ctx show ${entry.number} --all-notes`);
+  for (const reply of notes) lines.push(...quoteReply(reply, entry, style));
+  const tally = describeTally(entry.tally);
+  if (tally !== undefined) lines.push(tally);
+  if (lines.length > 0) io.stderr(`${lines.join('\n')}\n`);
+
+  const prompter = objections.length + unread.length > 0 ? createPrompter(flags, io) : undefined;
+  if (prompter !== undefined) {
+    await saveReadPositions(catalog.reader, io.env, toPositions(entry, [...objections, ...notes], 'read'));
+    if (!(await prompter.confirm('Accept it anyway?'))) throw new HubError('usage', 'Nothing was accepted.');
+  }
+  return entry.reply_count !== undefined;
+}
+
+async function runAccept(reference: string, flags: AcceptFlags, context: CommandContext): Promise<void> {
   const { io } = context;
   const checkout = await openCurrentCheckout(context);
+  const outcome = flags.message;
   await checkout.receive();
-  const plan = await checkout.plan({ kind: 'accept', id: await requireOwnId(checkout, reference, 'accept', io) });
+  const ownId = await requireOwnId(checkout, reference, 'accept', io);
+  const plan = await checkout.plan({ kind: 'accept', id: ownId, outcome });
   const { id, title, was, note } = plan;
-  if (plan.steps.length > 0) await showUnreadReplies(checkout, id, flags, io);
+  const hasReplies = plan.steps.length > 0 && (await showReplies(checkout, plan, flags, io));
   const result = await checkout.apply(plan);
 
   const acceptanceStep = result.steps.find((step) => step.id === id);
   const retirements = result.steps.filter((step) => step !== acceptanceStep);
   const replacedLabel = capitalize(chooseWording(io).replacementVerb);
-  const label = getAcceptanceLabel(was, acceptanceStep?.edit !== undefined);
+  const isOnlyOutcome = was === 'current' && outcome !== undefined;
+  const label = isOnlyOutcome ? 'Outcome added' : getAcceptanceLabel(was, acceptanceStep?.edit !== undefined);
   const lines = [
     `${label}: ${sanitizeTitle(title)}.${describeOutcome(acceptanceStep?.outcome)}`,
     ...retirements.map((step) => `${replacedLabel}: ${sanitizeTitle(step.title)}.${describeOutcome(step.outcome)}`),
   ];
   if (note !== undefined) lines.push(note);
+  if (plan.outcome !== undefined) lines.push(`Outcome: ${sanitizeLine(plan.outcome)}`);
   const fields = { id, title, was, ...(acceptanceStep && toJson(acceptanceStep)), retired: retirements.map(toJson) };
   printResult(flags, io, 'accepted', fields, `${lines.join('\n')}\n`);
+  if (hasReplies && outcome === undefined && was !== 'obsolete')
+    io.stderr(
+      `To record the outcome, and who agreed: ${sanitizeLine(shellCommand`ctx accept ${reference}`)} -m "<text>"\n`,
+    );
 
   context.exit.code = reportShares(
     result.outcomes.filter(({ kind }) => kind !== 'shared'),
@@ -85,16 +115,21 @@ Makes one of this project's entries current, and says what else that changes:
 On a branch, accepting a proposal or restoring an entry is itself a draft. In a
 mirrored project, it always is, and only a merge makes a draft current.
 
-If the entry has replies that you haven't read, prints them first. In a
-terminal, it then asks whether to go on.
+Prints open objections and unread replies first. In a terminal, it then asks
+whether to go on.
 
-Example:
-  $ ctx accept 12`;
+With -m, adds that outcome to the end of the entry or ADR, with the names of
+those who agreed to this text and those who objected. The names stay in Git.
+
+Examples:
+  $ ctx accept 12
+  $ ctx accept 12 -m "Billing moves last, in March."`;
 
 export function addTo(program: Command, context: CommandContext): void {
   addCommand(program, 'accept', 'Make a proposal, draft or earlier decision current', HELP)
     .argument('<id>', IDENTIFIER_HELP)
+    .option('-m, --message <outcome>', 'Record the outcome, and who agreed and objected')
     .option('--json', 'Print the result as JSON')
     .option('--no-input', 'Never prompt')
-    .action((id: string, flags: InputFlags) => runAccept(id, flags, context));
+    .action((id: string, flags: AcceptFlags) => runAccept(id, flags, context));
 }

@@ -12,8 +12,9 @@ import type { CommandContext } from '../common/command-context';
 import { openCurrentCheckout, requireOwnId, requireReference } from '../common/own-item';
 import { describeOutcome, reportHeld, reportRejections } from '../common/share-report';
 
-function getVerdictLabel(verdict: Verdict, io: ProgramIo): string {
+function getVerdictLabel(verdict: Verdict, step: StepResult, io: ProgramIo): string {
   if (verdict.kind === 'confirm') return 'Confirmed';
+  if (io.stdoutIsTty && step.isRejection === true) return 'Rejected';
   return verdict.by === undefined ? 'Retired' : capitalize(chooseWording(io).replacementVerb);
 }
 
@@ -65,7 +66,7 @@ export async function applyVerdicts(
 
   context.exit.code = reportRejections(result.outcomes, io);
   reportHeld(result, io);
-  const text = result.steps.map((step) => formatStep(getVerdictLabel(verdict, io), step, io)).join('');
+  const text = result.steps.map((step) => formatStep(getVerdictLabel(verdict, step, io), step, io)).join('');
   printResult(flags, io, 'reviewed', { entries: result.steps.map(toJson) }, text);
 
   if (retirement === undefined || replacement !== undefined) return;

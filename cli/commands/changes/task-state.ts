@@ -3,6 +3,7 @@
 import path from 'node:path';
 import type { Command } from 'commander';
 import { HubError, onHubError } from '../../../core/base/errors';
+import type { ProgramIo } from '../../../core/base/program-io';
 import type { Checkout } from '../../../core/client/operations/checkout';
 import { findTask } from '../../../core/model/context-files/insert';
 import type { TaskState } from '../../../core/model/context-files/model';
@@ -10,11 +11,13 @@ import { withGitMemory } from '../../common/git-memory';
 import { printResult, type JsonFlag, sanitizeLine } from '../../common/output';
 import type { CommandContext } from '../common/command-context';
 import { findOwnId, openCurrentCheckout } from '../common/own-item';
-import { printShareHint } from '../common/share-report';
+import { describeOutcome, printShareHint } from '../common/share-report';
+import { findOtherTask, replyToTask } from './other-task';
 
 const HELP = `
-This command changes only the task's checkbox in .context/TASKS.md. Shells treat
-#5 as a comment, so write a task number as 5 or '#5'.
+For this project's task, changes only its checkbox in .context/TASKS.md. For
+another project's task, "done" and "reopen" send a reply, and that project's
+users tick it. Shells treat #5 as a comment, so write a number as 5 or '#5'.
 
 Exit codes:
   0   Success, even if nothing changed
@@ -26,6 +29,8 @@ const SUBCOMMANDS: readonly (readonly [verb: string, state: TaskState, descripti
   ['skip', 'skipped', 'Mark a task as skipped', 'Skipped'],
   ['reopen', 'open', 'Reopen a task', 'Reopened'],
 ];
+
+const isNumber = (text: string): boolean => /^#?\d+$/.test(text.trim());
 
 /**
  * Accepts words from the title, in addition to any identifier.
@@ -40,8 +45,7 @@ async function findTaskId(checkout: Checkout, text: string, verb: string, state:
 
   // Try words from the title first, because looking up an identifier may sync. But try a number as an identifier first,
   // because it may also be a word in another task's title.
-  const isNumber = /^#?\d+$/.test(text.trim());
-  const numberedId = isNumber ? await findByIdentifier().catch(onHubError(() => undefined)) : undefined;
+  const numberedId = isNumber(text) ? await findByIdentifier().catch(onHubError(() => undefined)) : undefined;
   try {
     return numberedId ?? findTask(await listTasks(), text, state).id;
   } catch (error) {
@@ -51,11 +55,58 @@ async function findTaskId(checkout: Checkout, text: string, verb: string, state:
   }
 }
 
+type Subcommand = (typeof SUBCOMMANDS)[number];
+
+async function changeOwnTask(text: string, subcommand: Subcommand, flags: JsonFlag, io: ProgramIo): Promise<void> {
+  const [verb, state, , successLabel] = subcommand;
+  const checkout = await openCurrentCheckout({ io: withGitMemory(io) });
+  const taskId = await findTaskId(checkout, text, verb, state);
+  const { catalog } = checkout;
+  const history = await catalog.history({ origin: catalog.project, id: taskId }).catch(onHubError(() => undefined));
+  const isDoneElsewhere = history?.entry.done_by !== undefined;
+  if (isDoneElsewhere && state === 'open') return replyToTask({ entry: history.entry, catalog }, 'reopen', flags, io);
+
+  const update = { id: taskId, state, sharesState: isDoneElsewhere };
+  const [step] = (await checkout.change({ kind: 'update', updates: [update] })).steps;
+  if (step?.location === undefined) throw new Error('expected a task in a file');
+  const { id, title, isChanged } = step;
+  const { file, line } = step.location;
+  const location = sanitizeLine(`${path.relative(io.cwd, file)}:${line}`);
+  const summary = `${isChanged ? successLabel : `Already ${state}`}: ${sanitizeLine(title)} (${location})`;
+  const shareText = step.outcome === undefined ? '' : `.${describeOutcome(step.outcome)}`;
+  printResult(
+    flags,
+    io,
+    'task_state',
+    { id, title, state, file, line, changed: isChanged },
+    `${summary}${shareText}\n`,
+  );
+  if (isChanged && step.outcome === undefined) await printShareHint(checkout, [id], io);
+}
+
+async function runTaskState(text: string, subcommand: Subcommand, flags: JsonFlag, io: ProgramIo): Promise<void> {
+  const [verb] = subcommand;
+  if (verb !== 'done' && verb !== 'reopen') return changeOwnTask(text, subcommand, flags, io);
+
+  // A number may also be a word in the title of one of the project's own tasks.
+  const numbered = isNumber(text) ? await findOtherTask(text, io, false) : undefined;
+  if (numbered !== undefined) return replyToTask(numbered, verb, flags, io);
+  await changeOwnTask(text, subcommand, flags, io).catch(
+    onHubError(async (error) => {
+      const isUnmatched = !isNumber(text) && (error.code === 'bad_data' || error.code === 'config');
+      const task = isUnmatched ? await findOtherTask(text, io, verb === 'done') : undefined;
+      if (task === undefined) throw error;
+      await replyToTask(task, verb, flags, io);
+    }),
+  );
+}
+
 /** Adds the subcommands to `task`, which `add.ts` has already created. */
 export function addTo(program: Command, context: CommandContext): void {
   const { io } = context;
   const taskCommand = program.commands.find((command) => command.name() === 'task');
-  for (const [verb, state, description, successLabel] of SUBCOMMANDS) {
+  for (const subcommand of SUBCOMMANDS) {
+    const [verb, , description] = subcommand;
     taskCommand
       ?.command(verb)
       .aliases(verb === 'done' ? ['complete'] : [])
@@ -63,17 +114,6 @@ export function addTo(program: Command, context: CommandContext): void {
       .argument('<id or text...>', 'Task number, ID, ID prefix or words from the title')
       .option('--json', 'Print the result as JSON')
       .addHelpText('after', `${HELP}\n\nExample:\n  $ ctx task ${verb} "signing key"`)
-      .action(async (words: readonly string[], flags: JsonFlag) => {
-        const checkout = await openCurrentCheckout({ io: withGitMemory(io) });
-        const update = { id: await findTaskId(checkout, words.join(' '), verb, state), state };
-        const [step] = (await checkout.change({ kind: 'update', updates: [update] })).steps;
-        if (step?.location === undefined) throw new Error('expected a task in a file');
-        const { id, title, isChanged } = step;
-        const { file, line } = step.location;
-        const location = sanitizeLine(`${path.relative(io.cwd, file)}:${line}`);
-        const text = `${isChanged ? successLabel : `Already ${state}`}: ${sanitizeLine(title)} (${location})\n`;
-        printResult(flags, io, 'task_state', { id, title, state, file, line, changed: isChanged }, text);
-        if (isChanged) await printShareHint(checkout, [id], io);
-      });
+      .action((words: readonly string[], flags: JsonFlag) => runTaskState(words.join(' '), subcommand, flags, io));
   }
 }

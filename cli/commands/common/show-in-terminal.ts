@@ -25,7 +25,8 @@ import { formatWarning, getWarnings } from '../../../core/model/entry/entry-warn
 import { describeNote, type EntryNotes, getNotesHeading, type Note } from '../../../core/model/entry/notes';
 import { getStateLabel } from '../../../core/model/entry/stage';
 import { isDocument, listCredits } from '../../../core/model/entry/stage-notes';
-import { formatAuthor, toPlainTitle } from '../../../core/model/entry/untrusted-text';
+import { describeTally } from '../../../core/model/entry/tally';
+import { formatUser, toPlainTitle } from '../../../core/model/entry/untrusted-text';
 import { parseRecordContent } from '../../../core/model/fields/record-content';
 import { type EntryView, getEntryNumber } from '../../../core/reading/view/entry-view';
 import { findCommandName, findUsableLabel, formatHeadingName, loadCommandNames } from '../../common/command-names';
@@ -113,7 +114,7 @@ function formatHeader(entry: EntryView, label: string | undefined, project: stri
   const { kind, origin = project, client, date, state, section, tags } = entry;
   const number = getEntryNumber(entry);
   const [author, ...edits] =
-    entry.superseded_by === undefined ? listCredits(entry, new Date()) : [formatAuthor(client ?? '')];
+    entry.superseded_by === undefined ? listCredits(entry, new Date()) : [formatUser(client ?? '')];
   return joinDetails([
     formatHeadingName(kind, { label, number }, origin, project),
     author,
@@ -260,13 +261,15 @@ export async function showInTerminal(
   blocks.push(render(entry, getWarnings(named).map(formatWarning)));
   // A rule is shown from the hub, so it is the newer version itself.
   if (source !== 'hub' && newerVersion?.content !== undefined) {
-    const header = joinDetails(['Newer version', formatAuthor(newerVersion.client ?? '')]);
+    const header = joinDetails(['Newer version', formatUser(newerVersion.client ?? '')]);
     blocks.push(renderVersion(newerVersion.content, header, [], style));
   }
   if (entry.draft && entry.proposed) {
     blocks.push(renderVersion(entry.proposed.content, "Draft text, which isn't current yet", [], style));
   }
-  blocks.push(renderNotes(entryNotes, io), linkLines);
+  const tally = describeTally(entry.tally);
+  const tallyLines = tally === undefined ? [] : [...wrapParts([[tally, 'bold']], style), ''];
+  blocks.push(renderNotes(entryNotes, io), tallyLines, linkLines);
 
   const lines = blocks.flat();
   if (entry.draft?.url !== undefined) lines.push(paint(`Branch: ${sanitizeLine(entry.draft.url)}`, 'dim', style));

@@ -86,7 +86,8 @@ export async function collectNews(
     flags,
     mentionCount: mentioned.length,
     hasMoreMentions: page?.hasMoreMentions === true,
-    answerCount: answers.length,
+    answerCount: answers.filter((answer) => 'flag' in answer).length,
+    resultCount: answers.filter((answer) => 'result' in answer).length,
     replyCount: listOtherReplies({ replied, mentioned }).reduce((count, { replies }) => count + replies.length, 0),
     hasMoreReplies: page?.hasMoreReplies === true,
     flagLines: await formatOpenFlags(flags, catalog, getTerminalStyle(io)),
@@ -140,6 +141,7 @@ function summarizeForYou(news: News): string[] {
       `  ${pluralize(mentionCount, 'entry mentions', 'entries mention')} you${hasMoreMentions ? ', and more' : ''}`,
     );
   if (replyCount > 0) lines.push(`  ${describeReplyCount(replyCount)}${hasMoreReplies ? ', and more' : ''}`);
+  if (news.resultCount > 0) lines.push(`  ${pluralize(news.resultCount, 'proposal was', 'proposals were')} decided`);
   if (answerCount > 0) lines.push(`  ${pluralize(answerCount, 'answer to your flag', 'answers to your flags')}`);
   return lines;
 }

@@ -1,29 +1,51 @@
 /** Formats the feed for a terminal, and as a Markdown digest. */
 
 import { DAY_MS, pluralize } from '../../../core/base/units';
-import type { Backlog, FlagAnswer, MentionedEntry, RepliedEntry } from '../../../core/client/catalog/catalog';
-import { describeFlagAnswer, type UserFeed } from '../../../core/client/catalog/user-feed';
+import type { Backlog, MentionedEntry, RepliedEntry } from '../../../core/client/catalog/catalog';
+import type { UserFeed } from '../../../core/client/catalog/user-feed';
 import { widenAngleBrackets, withoutBackticks } from '../../../core/integrations/chat/chat-text';
 import { defuseForHost, quoteForHost } from '../../../core/integrations/ci/host-markdown';
+import type { FlagAnswer } from '../../../core/machine/cache-db/entry-reader';
+import type { DecidedProposal } from '../../../core/machine/cache-db/for-you';
 import { formatLocalDay } from '../../../core/model/context-files/entry-input';
 import { CLOCK_SKEW_LABEL } from '../../../core/model/entry/clock-skew';
 import { getKindInfo, getPreviewText } from '../../../core/model/entry/entry-kind';
 import { formatEntryName } from '../../../core/model/entry/entry-name';
 import { listLabels as listStageLabels } from '../../../core/model/entry/entry-warnings';
-import { describeNote, describeReplyCount, formatNoteText, type Note } from '../../../core/model/entry/notes';
+import {
+  describeNote,
+  formatMentioned,
+  formatNoteText,
+  listReplyCount,
+  type Note,
+} from '../../../core/model/entry/notes';
 import { type FeedReader, isChangedRule } from '../../../core/model/entry/read-mark';
-import { getStage, type RelatedEntry } from '../../../core/model/entry/stage';
-import { getStageNotes, listCredits } from '../../../core/model/entry/stage-notes';
+import type { RelatedEntry } from '../../../core/model/entry/stage';
+import {
+  describeProposalBranch,
+  getNewsLabel,
+  getStageNotes,
+  listCredits,
+} from '../../../core/model/entry/stage-notes';
 import { toPlainTitle } from '../../../core/model/entry/untrusted-text';
 import type { Mention } from '../../../core/model/lifecycle/audience';
 import { buildEntryLink, type LinkedHub } from '../../../core/model/protocol/entry-link';
 import { extractSummary } from '../../../core/reading/search/excerpts';
+import { describeFlagAnswer, quoteResult } from '../../../core/reading/view/answers';
 import { type EntryView, getOriginBeside, type ReceivedView } from '../../../core/reading/view/entry-view';
 import { listPreviewLines, previewMention } from '../../../core/reading/view/previews';
 import { findRetirementReason } from '../../../core/reading/view/retirement-reason';
 import { toWrittenLines } from '../../common/note-lines';
 import { WEEKDAYS } from '../../common/parse-since';
-import { fitToWidth, formatRow, measureWidth, type TerminalStyle, wrapBelowRow } from '../../common/terminal-style';
+import {
+  fitToWidth,
+  formatRow,
+  measureWidth,
+  type RowPart,
+  type TerminalStyle,
+  wrapBelowRow,
+  wrapParts,
+} from '../../common/terminal-style';
 
 function formatDay({ news }: ReceivedView, now: Date): string {
   if (news === undefined) return 'Imported';
@@ -36,12 +58,11 @@ function formatDay({ news }: ReceivedView, now: Date): string {
 }
 
 function listChangeLabels(item: ReceivedView, reader: FeedReader): string[] {
-  const { edited, merged } = item;
   const stageLabels = listStageLabels(item, getStageNotes(item));
-  if (item.news === undefined) return stageLabels;
-  if (item.news.isAcceptance === true && getStage(item) === 'current') return ['accepted', ...stageLabels];
-  if (merged === true && getStage(item) !== 'obsolete') return ['merged', ...stageLabels];
-  return stageLabels.length > 0 || edited === undefined || isChangedRule(item, reader) ? stageLabels : ['updated'];
+  const newsLabel = getNewsLabel(item);
+  // The suffix of a followed rule says that it has changed.
+  const isRedundant = newsLabel === 'updated' && isChangedRule(item, reader);
+  return newsLabel === undefined || isRedundant ? stageLabels : [newsLabel, ...stageLabels];
 }
 
 function listLabels(item: ReceivedView, reader: FeedReader): string[] {
@@ -87,7 +108,7 @@ const QUOTE_INDENT = '      ';
 export function quoteReply(reply: Note, entry: Pick<EntryView, 'number'>, style: TerminalStyle): string[] {
   const previewLines = listPreviewLines(reply);
   const separator = previewLines.length > 1 ? '\n' : ' ';
-  const text = `${describeNote(reply)}:${separator}${previewLines.join('\n')}`;
+  const text = describeNote(reply) + (reply.text === '' ? '' : `:${separator}${previewLines.join('\n')}`);
   const [firstLine, ...laterLines] = toWrittenLines(text, style.width - QUOTE_INDENT.length);
 
   const lines = [`    ${firstLine}`];
@@ -154,7 +175,8 @@ function formatAuthorColumn(item: ReceivedView, style: TerminalStyle): string {
 function formatItems(
   items: readonly ReceivedView[],
   names: readonly string[],
-  { reader, hasMention }: Pick<UserFeed, 'reader' | 'hasMention'>,
+  reader: FeedReader,
+  findMentioned: (item: ReceivedView) => string | undefined,
   style: TerminalStyle,
 ): { readonly item: ReceivedView; readonly text: string }[] {
   const rows = items.map((item, index): FeedRow => {
@@ -176,32 +198,37 @@ function formatItems(
     const origin = originWidth === 0 ? '' : `${row.origin.padEnd(originWidth)}  `;
     const author = authorWidth === 0 ? '' : row.author + ' '.repeat(authorWidth - measureWidth(row.author) + 2);
     // A digest has no such label, because it is for everyone.
-    const mentionLabels = hasMention(item) ? ['mentions you'] : [];
+    const mentioned = findMentioned(item);
+    const mentionLabels = mentioned === undefined ? [] : [`mentions ${mentioned}`];
     const labels = [...mentionLabels, ...listLabels(item, reader)].map((label) => `[${label}] `).join('');
 
-    const replyCount = item.reply_count === undefined ? '' : ` (${describeReplyCount(item.reply_count)})`;
-    const suffix = formatTitleSuffix(item, reader, style) + replyCount;
-    const titleWidth = Math.max(
-      MIN_TITLE_WIDTH,
-      style.width - measureWidth(name + kind + origin + author + labels + suffix),
-    );
-    const title = fitToWidth(toPlainTitle(item.title), titleWidth);
-    const line = formatRow(
-      [
-        [name, 'yellow'],
-        [kind, 'dim'],
-        [origin, 'cyan'],
-        [author, 'dim'],
-        [labels, 'yellow'],
-        [title],
-        [suffix, 'dim'],
-      ],
-      style,
-    );
+    const remarks = [describeProposalBranch(item), listReplyCount(item).join(', ')].filter(Boolean);
+    const suffix = formatTitleSuffix(item, reader, style) + remarks.map((remark) => ` (${remark})`).join('');
+    const columns: RowPart[] = [
+      [name, 'yellow'],
+      [kind, 'dim'],
+      [origin, 'cyan'],
+      [author, 'dim'],
+    ];
+    const titleWidth = Math.max(MIN_TITLE_WIDTH, style.width - measureWidth(name + kind + origin + author));
+    const title = toPlainTitle(item.title);
+    const indent = ' '.repeat(name.length);
+
+    // The title matters most, so the labels get a line of their own if they would cut it.
+    let line = formatRow([...columns, [labels, 'yellow'], [title], [suffix, 'dim']], style);
+    if (measureWidth(labels + title + suffix) > titleWidth) {
+      line = formatRow([...columns, [fitToWidth(title, titleWidth)]], style);
+      const remarkParts: RowPart[] = [
+        [labels.trimEnd(), 'yellow'],
+        [labels === '' ? suffix.trimStart() : suffix, 'dim'],
+      ];
+      const remarkLines =
+        labels + suffix === '' ? [] : wrapParts(remarkParts, { ...style, width: style.width - indent.length });
+      line += remarkLines.map((text) => `${indent}${text}\n`).join('');
+    }
 
     const reason = findRetirementReason(item);
     if (reason === undefined) return line;
-    const indent = ' '.repeat(name.length);
     return line + formatRow([[fitToWidth(`${indent}Reason: ${reason}`, style.width), 'dim']], style);
   };
 
@@ -215,7 +242,7 @@ export function formatFeedRows(
   now: Date,
   style: TerminalStyle,
 ): string {
-  const rows = formatItems(items, names, page, style);
+  const rows = formatItems(items, names, page.reader, (item) => (page.hasMention(item) ? 'you' : undefined), style);
   let output = '';
   for (const [day, dayRows] of Map.groupBy(rows, ({ item }) => formatDay(item, now)))
     output += formatRow([[day, 'bold']], style) + dayRows.map(({ text }) => text).join('');
@@ -240,7 +267,12 @@ export function formatMentions(
   style: TerminalStyle,
 ): string {
   const entries = mentioned.map(({ entry }) => entry);
-  const rows = formatItems(entries, names, { ...page, hasMention: () => true }, style);
+  const findMentioned = (entry: ReceivedView): string | undefined => {
+    const { mentions = [] } = mentioned.find((item) => item.entry === entry) ?? {};
+    const mention = mentions.find(({ isTeam }) => isTeam !== true) ?? mentions.at(-1);
+    return mention && formatMentioned(mention);
+  };
+  const rows = formatItems(entries, names, page.reader, findMentioned, style);
   const lines: string[] = [];
   for (const [index, { entry, mentions }] of mentioned.entries()) {
     lines.push(rows[index]?.text.trimEnd() ?? '');
@@ -251,6 +283,25 @@ export function formatMentions(
       .map((mention) => shortenToQuestion(mention, entry, style))
       .filter((note) => note !== undefined);
     lines.push(...quoteNewestNotes(entry, notes, style));
+  }
+  return lines.map((line) => `${line}\n`).join('');
+}
+
+/** @param names the name that `ctx show` takes for each proposal */
+export function formatResults(
+  results: readonly DecidedProposal[],
+  names: readonly string[],
+  { reader }: Pick<UserFeed, 'reader'>,
+  style: TerminalStyle,
+): string {
+  const entries = results.map(({ entry }) => entry);
+  const rows = formatItems(entries, names, reader, () => undefined, style);
+  const lines: string[] = [];
+  for (const [index, result] of results.entries()) {
+    lines.push(rows[index]?.text.trimEnd() ?? '');
+    // The row has the result, and the reason for a rejection.
+    const outcome = result.entry.stage === 'obsolete' ? undefined : quoteResult(result);
+    if (outcome !== undefined) lines.push(...wrapBelowRow(`Outcome: ${outcome}`, style));
   }
   return lines.map((line) => `${line}\n`).join('');
 }

@@ -22,11 +22,14 @@ import {
   requireHubProject,
   resolveReaderProject,
 } from '../../../core/client/setup/reader-project';
+import type { FlagAnswer } from '../../../core/machine/cache-db/entry-reader';
+import type { DecidedProposal } from '../../../core/machine/cache-db/for-you';
 import { formatLocalDay } from '../../../core/model/context-files/entry-input';
 import { ENTRY_KINDS } from '../../../core/model/entry/entry-kind';
 import { keepNewestNotes } from '../../../core/model/entry/notes';
 import { isChangedRule } from '../../../core/model/entry/read-mark';
 import { formatTimeAgo } from '../../../core/model/entry/stage-notes';
+import { listStances } from '../../../core/model/entry/tally';
 import type { HideNotice } from '../../../core/model/protocol/responses';
 import { toReleasedText, toFeedJson, toFlagJson, toRepliesJson } from '../../../core/reading/view/entry-json';
 import type { EntryQuery } from '../../../core/reading/view/entry-query';
@@ -49,6 +52,7 @@ import {
   formatImports,
   formatMentions,
   formatReplies,
+  formatResults,
 } from './feed-text';
 import { toMentionJson } from './mention-json';
 
@@ -71,7 +75,15 @@ const toImportJson = ({ origin, client, received_at, count }: UserFeed['imports'
   received_at,
 });
 
-function toAnswerJson({ entry, flag, answer, note, client, at }: UserFeed['answers'][number]): object {
+const listFlagAnswers = ({ answers }: UserFeed): FlagAnswer[] => answers.filter((answer) => 'flag' in answer);
+const listResults = ({ answers }: UserFeed): DecidedProposal[] => answers.filter((answer) => 'result' in answer);
+
+function toResultJson({ entry, result, client, at }: DecidedProposal): object {
+  const { id, type, origin, sequence, number, outcome } = entry;
+  return { id, type, origin, sequence, number, title: toReleasedText(entry).title, result, outcome, client, at };
+}
+
+function toAnswerJson({ entry, flag, answer, note, client, at }: FlagAnswer): object {
   const { id, type, origin, sequence } = entry;
   return { id, type, origin, sequence, title: toReleasedText(entry).title, flag, answer, note, client, at };
 }
@@ -101,11 +113,13 @@ const listSummarizedImports = ({ imports }: UserFeed): UserFeed['imports'] =>
   imports.filter((entries) => !isSmallImport(entries));
 
 /**
- * Lists the entries that don't mention the user. Mentions have their own section near the prompt, where a long feed
- * can't bury them.
+ * Lists the entries that aren't for the user. Mentions and results have their own sections near the prompt, where a long
+ * feed can't bury them.
  */
-const listOtherEntries = ({ entries, mentioned }: UserFeed): readonly ReceivedView[] =>
-  entries.filter((entry) => !mentioned.some((other) => other.entry.sequence === entry.sequence));
+function listOtherEntries(page: UserFeed): readonly ReceivedView[] {
+  const listedSequences = new Set([...page.mentioned, ...listResults(page)].map(({ entry }) => entry.sequence));
+  return page.entries.filter(({ sequence }) => !listedSequences.has(sequence));
+}
 
 const hasNews = ({ entries, answers, replied, mentioned }: UserFeed): boolean =>
   entries.length + answers.length + replied.length > 0 ||
@@ -137,7 +151,9 @@ async function printFeed(
   isCurrent: boolean,
   io: ProgramIo,
 ): Promise<void> {
-  const { mentioned, backlogEntries, answers, flags, hasMore } = page;
+  const { mentioned, backlogEntries, flags, hasMore } = page;
+  const answers = listFlagAnswers(page);
+  const results = listResults(page);
   const mentions = mentioned.map(({ entry }) => entry);
   const replied = listOtherReplies(page);
   const imports = listSummarizedImports(page);
@@ -152,6 +168,7 @@ async function printFeed(
   const mentionText = formatMentions(mentionRows, await catalog.listShortIds(mentions), page, style);
   const answerNames = await catalog.listShortIds(answers.map(({ entry }) => entry));
   const answerText = formatAnswers(answers, answerNames, style);
+  const resultText = formatResults(results, await catalog.listShortIds(results.map(({ entry }) => entry)), page, style);
   const replyText = formatReplies(replied, await catalog.listShortIds(replied.map(({ entry }) => entry)), style);
   const hiddenText = [...formatHideNotices(hidden, '  '), ''].join('\n');
   const flagLines = await formatOpenFlags(flags, catalog, style);
@@ -161,6 +178,7 @@ async function printFeed(
     formatFeedRows(shownItems, names, page, now, style) + formatImports(imports),
     mentions.length === 0 ? '' : formatRow([['Entries that mention you', 'bold']], style) + mentionText,
     replied.length === 0 ? '' : formatRow([['Replies for you', 'bold']], style) + replyText,
+    results.length === 0 ? '' : formatRow([['Decided proposals', 'bold']], style) + resultText,
     answers.length === 0 ? '' : formatRow([['Answers to your flags', 'bold']], style) + answerText,
     hidden.length === 0 ? '' : formatRow([['Your hidden entries', 'bold']], style) + hiddenText,
     flags.length === 0 ? '' : formatRow([['Flags on your entries', 'bold']], style) + `${flagLines.join('\n')}\n`,
@@ -168,13 +186,21 @@ async function printFeed(
   io.stdout(sections.filter((section) => section !== '').join('\n'));
 
   const itemForYou = mentions[0] ?? replied[0]?.entry;
-  const firstItem = itemForYou ?? shownItems[0];
+  const firstItem = itemForYou ?? results[0]?.entry ?? shownItems[0];
   if (firstItem === undefined) return;
   if (io.stdoutIsTty) {
     const name = await findCommandName(catalog, firstItem);
     io.stderr(`\nTo read an entry: ctx show ${name}\n`);
     if (itemForYou !== undefined) io.stderr(`To reply: ctx reply ${name} "<text>"\n`);
-    if (mentions.length > 0) io.stderr(`To dismiss a mention without replying: ctx feed --done ${name}\n`);
+    const asking = mentioned.find((item) => item.mentions.some(({ isTeam }) => isTeam !== true))?.entry;
+    if (asking !== undefined) {
+      const askingName = await findCommandName(catalog, asking);
+      if (listStances(asking).includes('agree'))
+        io.stderr(`To answer: ctx reply ${askingName} --agree (or --object)\n`);
+      io.stderr(`To dismiss a mention without replying: ctx feed --done ${askingName}\n`);
+    }
+    const finished = replied.find(({ entry }) => entry.done_by?.project === catalog.project)?.entry;
+    if (finished !== undefined) io.stderr(`To tick the task: ctx task done ${finished.number}\n`);
   }
   const canContinue = io.stdoutIsTty && filter.since === undefined;
   if (page.hasMoreMentions) io.stderr('More entries mention you. They are listed once you are done with these.\n');
@@ -230,7 +256,7 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
     });
 
   if (page.forYouWarning !== undefined && options.markdown !== true) createNoticePrinter(io)(page.forYouWarning);
-  const { entries: items, backlogEntries, imports, answers, hasMore, flags } = page;
+  const { entries: items, backlogEntries, imports, hasMore, flags } = page;
   const textState = isForPerson ? 'read' : 'announced';
   const hidden = await takeHideNotices(paths, env, { until: 'read', marksAs: isText ? textState : undefined });
   if (options.json === true) {
@@ -243,7 +269,8 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
         more: hasMore,
         flags: flags.map(toFlagJson),
         imports: listSummarizedImports(page).map(toImportJson),
-        answers: answers.map(toAnswerJson),
+        answers: listFlagAnswers(page).map(toAnswerJson),
+        results: listResults(page).map(toResultJson),
         replies: page.replied.map(toRepliedJson),
         more_replies: page.hasMoreReplies,
         mentions: page.mentioned.map(toMentionedJson),
@@ -282,7 +309,8 @@ the web UI. Piped output, --json and --markdown leave them unread.
 
 An entry, reply or flag that says @ and your name is listed until you reply or
 run --done, for at most 30 days. Done applies on all of your machines. If a new
-mention arrives meanwhile, --done prints it and leaves it open.
+mention arrives meanwhile, --done prints it and leaves it open. A mention of
+your project or of @everyone, and a proposal's result, are listed only once.
 
 With --since, shows what the hub received in that time, whether or not you have
 read it. An import of many old entries takes one line.

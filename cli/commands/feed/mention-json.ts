@@ -9,6 +9,7 @@ export const toMentionJson = (mention: Mention, entry: ReceivedView): object => 
   sequence: mention.sequence,
   in: mention.note === undefined ? 'entry' : getNoteNoun(mention.note),
   client: mention.client,
+  team: mention.isTeam && mention.name,
   at: mention.at,
   text: quoteMention(mention, entry) ?? toReleasedText(entry).title,
   unread: mention.isRead !== true,

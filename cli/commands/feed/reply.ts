@@ -1,11 +1,12 @@
 /** `ctx reply`: answers or comments on an entry, without judging it. */
 
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { COLOR_CODES_NOTICE, hasColorCodes } from '../../../core/base/color-codes';
 import { HubError, onHubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
 import { shellCommand } from '../../../core/base/shell-quote';
 import { createPrompter } from '../../../core/machine/terminal/prompts';
+import type { Stance } from '../../../core/model/entry/entry';
 import { editText, writeDraftFile } from '../../common/draft-file';
 import { IDENTIFIER_HELP } from '../../common/entry-options';
 import { allowLeadingDash } from '../../common/leading-dash';
@@ -24,13 +25,24 @@ import { resolveEntryOrLink } from '../common/entry-lookup';
 import { reportMentions } from '../common/share-report';
 
 const DRAFT_NAME = 'reply.md';
+const ACTIONS = { reply: 'Replied to', agree: 'Agreed to', object: 'Objected to' } as const;
 
 interface ReplyFlags extends JsonFlag {
   readonly file?: string;
+  readonly agree?: boolean;
+  readonly object?: boolean;
+}
+
+function getStance({ agree, object }: ReplyFlags): Extract<Stance, 'agree' | 'object'> | undefined {
+  if (agree === true) return 'agree';
+  return object === true ? 'object' : undefined;
 }
 
 /** @returns undefined if the user will write the text in their editor */
-async function readText(words: readonly string[], { file }: ReplyFlags, io: ProgramIo): Promise<string | undefined> {
+async function readText(words: readonly string[], flags: ReplyFlags, io: ProgramIo): Promise<string | undefined> {
+  const { file } = flags;
+  // A stance needs no text, so a script's input is left alone.
+  if (getStance(flags) !== undefined && file === undefined && words.length === 0) return '';
   if (file !== undefined && words.length > 0) throw new HubError('usage', 'Pass either a text or --file, not both.');
   const text = words.join(' ');
   const readsStdin = text === '-' || (words.length === 0 && io.stdinIsRedirected === true);
@@ -66,13 +78,15 @@ async function runReply(reference: string, words: readonly string[], flags: Repl
   const { entry, catalog } = lookup.result;
   const checkout = await openCommandCheckout(catalog.reader, io);
 
-  const send = async (text: string) => ({ ...(await checkout.reply(entry, text)), text });
+  const stance = getStance(flags);
+  const command = ['ctx', 'reply', reference, stance === undefined ? '' : `--${stance}`];
+  const send = async (text: string) => ({ ...(await checkout.reply(entry, text, stance)), text });
   const sendOrExplain = (text: string): ReturnType<typeof send> =>
     send(text).catch(
       onHubError((cause) => {
         // A text that the hub has refused, perhaps for a secret, must not be left in a file.
         if (!cause.codeInfo.retry) throw cause;
-        return explainUnsentNote(cause, 'Replies', ['ctx', 'reply', reference, ...keepText(text, flags.file)]);
+        return explainUnsentNote(cause, 'Replies', [...command, ...keepText(text, flags.file)]);
       }),
     );
   const { sequence, isRepeated, text } =
@@ -81,9 +95,9 @@ async function runReply(reference: string, words: readonly string[], flags: Repl
   if (hasColorCodes(text)) createNoticePrinter(io)(COLOR_CODES_NOTICE);
 
   const { id, type, origin = catalog.project, number } = entry;
-  const action = isRepeated ? 'You have already sent this reply to' : 'Replied to';
+  const action = isRepeated ? 'You have already sent this reply to' : ACTIONS[stance ?? 'reply'];
   const summary = `${action} ${sanitizeLine(await catalog.getShortId(entry))}: ${sanitizeTitle(entry.title)}\n`;
-  printResult(flags, io, 'replied', { id, type, origin, number, sequence, repeated: isRepeated }, summary);
+  printResult(flags, io, 'replied', { id, type, origin, number, sequence, stance, repeated: isRepeated }, summary);
   await reportMentions(checkout, [{ content: text, type, origin }], io);
 }
 
@@ -97,17 +111,25 @@ and of anyone whom it mentions with @ and their name. It changes nothing about
 the entry. Searches match it, and agents that read the entry get its newest
 replies.
 
+On a proposal, --agree or --object says where you stand, and the text is
+optional. Your latest answer counts. "ctx show" lists who has answered, and who
+is still awaited.
+
 To erase a reply, run "ctx retract" with the note number that "ctx show" prints.
 
 Examples:
   $ ctx reply 12 "Yes, since Monday"
   $ ctx reply shop/ADR-41 "@ada, does this cover refunds?"
-  $ ctx reply 12 --file answer.md`;
+  $ ctx reply 12 --file answer.md
+  $ ctx reply 12 --agree
+  $ ctx reply 12 --object "It doubles the label formats."`;
 
 export function addTo(program: Command, { io }: CommandContext): void {
-  allowLeadingDash(addCommand(program, 'reply', 'Reply to an entry', HELP))
+  allowLeadingDash(addCommand(program, 'reply', 'Reply to an entry, or agree or object', HELP))
     .argument('<id>', IDENTIFIER_HELP)
     .argument('[text...]', 'The reply, or - for standard input')
+    .option('--agree', 'Agree to the proposal')
+    .addOption(new Option('--object', 'Object to the proposal').conflicts('agree'))
     .option('--file <path>', 'Read the reply from a file')
     .option('--json', 'Print the result as JSON')
     .action((id: string, words: readonly string[], flags: ReplyFlags) => runReply(id, words, flags, io));

@@ -2,8 +2,9 @@
 
 import path from 'node:path';
 import type { Command } from 'commander';
-import { onHubError } from '../../../core/base/errors';
+import { HubError, onHubError } from '../../../core/base/errors';
 import type { Catalog } from '../../../core/client/catalog/catalog';
+import type { Listing } from '../../../core/client/catalog/list-entries';
 import { describeDuplicateId, findDuplicateIds } from '../../../core/client/project/duplicate-ids';
 import { describeUnreadEntryFiles } from '../../../core/client/project/entry-files';
 import type { ProjectPaths } from '../../../core/client/project/project-directory';
@@ -13,15 +14,22 @@ import { parseIdentifier, getRequestedVersion } from '../../../core/machine/look
 import { isEntryType } from '../../../core/model/entry/entry';
 import { ENTRY_KINDS, type EntryKind } from '../../../core/model/entry/entry-kind';
 import { formatWarning, getWarnings, renderSharedEntry } from '../../../core/model/entry/entry-warnings';
+import { hasAtSign } from '../../../core/model/entry/mentions';
 import { type Conversation, type EntryNotes, formatNote, getNotesHeading } from '../../../core/model/entry/notes';
 import { getShareNote, renderNewerVersion } from '../../../core/model/entry/share-notes';
 import { getStageNotes, listCredits } from '../../../core/model/entry/stage-notes';
+import { describeTally } from '../../../core/model/entry/tally';
 import { formatFlag, toPlainTitle, wrapInFence } from '../../../core/model/entry/untrusted-text';
 import { RELEASED_WORDING } from '../../../core/model/entry/wording';
 import { toReadableText } from '../../../core/model/fields/record-content';
 import { buildEntryLink, formatEntryLink } from '../../../core/model/protocol/entry-link';
 import { toEntryJson, toNotesJson, toRepliesJson } from '../../../core/reading/view/entry-json';
-import { sortNewestFirst, listActiveFilters } from '../../../core/reading/view/entry-query';
+import {
+  createEntryTest,
+  type EntryQuery,
+  listActiveFilters,
+  sortNewestFirst,
+} from '../../../core/reading/view/entry-query';
 import { type EntryView, getNewestSequence, isInCheckout } from '../../../core/reading/view/entry-view';
 import { findCommandName } from '../../common/command-names';
 import {
@@ -62,7 +70,14 @@ interface ShowOptions extends JsonFlag {
   readonly allNotes?: boolean;
 }
 
-type ListOptions = BrowseOptions & FilterOptions;
+type ListOptions = BrowseOptions & FilterOptions & { readonly mine?: boolean };
+
+const NO_OWN_TASKS = 'No open task mentions you.';
+
+async function listOwnTasks(catalog: Catalog, query: EntryQuery): Promise<Listing> {
+  const { loadOwnTasks } = await import('../../../core/client/catalog/own-tasks');
+  return { entries: (await loadOwnTasks(catalog)).filter(createEntryTest(query, catalog.project)), isPartial: false };
+}
 
 /** Warns about entry files that were copied with their ID, or moved to a folder that isn't read. */
 async function warnAboutEntryFiles(
@@ -88,6 +103,8 @@ function selectTerminalRows(entries: readonly EntryView[]): readonly EntryView[]
 
 export async function runList(kind: EntryKind | undefined, options: ListOptions, { io }: IoContext): Promise<void> {
   const { limit, ...query } = parseEntryQuery(kind, options);
+  if (options.mine === true && (kind ?? 'task') !== 'task')
+    throw new HubError('usage', '--mine lists only tasks.', { advice: 'For what you wrote, use --author <name>.' });
 
   const warnings: string[] = [];
   const stderr = (text: string): void => {
@@ -113,7 +130,9 @@ export async function runList(kind: EntryKind | undefined, options: ListOptions,
     kind: toKindFilter(kind, options),
     includesOlder: options.all === true || isFiltered,
   };
-  const { entries: matchingEntries, isPartial } = await catalog.list(listQuery, toRuleMode(query));
+  const { entries: matchingEntries, isPartial } = await (options.mine === true
+    ? listOwnTasks(catalog, query)
+    : catalog.list(listQuery, toRuleMode(query)));
   if (options.hub === true) await warnIfNeverConnected(paths, context.io);
   else await warnAboutEntryFiles(matchingEntries, paths, context);
   if (options.hub !== true) await warnAboutThemes(paths, context.io);
@@ -133,6 +152,7 @@ export async function runList(kind: EntryKind | undefined, options: ListOptions,
 
   // If there were warnings, some entries may have failed to parse.
   if (options.json === true || total > 0 || warnings.length > 0) return;
+  if (options.mine === true && !isFiltered) return io.stderr(`${NO_OWN_TASKS}\n`);
   const emptyText = `There are no ${kind === undefined ? 'entries' : `${kind}s`} yet. To add one, see "ctx add --help".`;
   io.stderr(`${isFiltered ? await describeEmptyFilter(catalog, query) : emptyText}\n`);
 }
@@ -224,7 +244,9 @@ async function markShown(catalog: Catalog, entry: EntryView, { notes }: Conversa
   const sequence = getNewestSequence(entry);
   if (sequence === undefined) return;
   if (showsNewestVersion(entry)) await markVersionRead(catalog.reader, catalog.options.env, sequence);
-  if (notes.length > 0 || catalog.options.readsUnsubscribed === true) await markNotesRead(catalog, sequence);
+  // A team's mention and a proposal's result are read on the user's other machines too.
+  const mayBeForYou = notes.length > 0 || hasAtSign(entry.content) || catalog.options.readsUnsubscribed === true;
+  if (mayBeForYou) await markNotesRead(catalog, sequence);
 }
 
 async function runShowLink(id: string, options: JsonFlag, { io }: IoContext): Promise<void> {
@@ -273,7 +295,9 @@ async function runShow(id: string, options: ShowOptions, { io }: IoContext): Pro
     await showInTerminal(entry, olderVersion, notes, catalog, io);
   } else {
     const texts = titledEntries.map((entry) => formatEntry(entry, askedEntry, io.cwd));
-    printResult(options, io, 'entry', fields, addShareDetails(texts.join('\n'), newestEntry, id) + formatNotes(notes));
+    const tally = describeTally(newestEntry.tally);
+    const conversation = formatNotes(notes) + (tally === undefined ? '' : `\n${tally}\n`);
+    printResult(options, io, 'entry', fields, addShareDetails(texts.join('\n'), newestEntry, id) + conversation);
   }
   if (options.json === true) return;
   if (part?.notice !== undefined) io.stderr(`${part.notice}\n`);
@@ -290,6 +314,8 @@ async function runShow(id: string, options: ShowOptions, { io }: IoContext): Pro
   );
 }
 
+const MINE_HELP = 'Only the open tasks of all projects that mention you';
+
 const addListOptions = (command: Command): Command => addStageOptions(addFilterOptions(addSourceOptions(command)));
 
 export function addTo(program: Command, context: CommandContext): void {
@@ -297,6 +323,7 @@ export function addTo(program: Command, context: CommandContext): void {
     '\nExamples:\n  $ ctx list\n  $ ctx list rule\n  $ ctx list decision --status current\n  $ ctx list --project web --since 30d\n  $ ctx list decision --json';
   addListOptions(addCommand(program, 'list', 'List entries from this project and others', help))
     .argument('[type]', ENTRY_KINDS.join(', '))
+    .option('--mine', MINE_HELP)
     .action((type: string | undefined, options: ListOptions) =>
       runList(parseKindArgument(type, 'list'), options, context),
     );
@@ -305,6 +332,7 @@ export function addTo(program: Command, context: CommandContext): void {
     const type = typeCommand.name();
     if (!isEntryType(type)) continue;
     const listCommand = addCommand(typeCommand, 'list', `List ${type}s`, `\nExample:\n  $ ctx ${type} list --json`);
+    if (type === 'task') listCommand.option('--mine', MINE_HELP);
     addListOptions(listCommand).action((options: ListOptions) => runList(type, options, context));
   }
 

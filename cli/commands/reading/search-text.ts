@@ -6,6 +6,7 @@ import type { Catalog } from '../../../core/client/catalog/catalog';
 import { type GuideView, listGuideDetails } from '../../../core/documents/guides/guide';
 import { DEPRECATED_LABEL, describeFacts } from '../../../core/documents/guides/guide-facts';
 import { formatWarning, getWarnings } from '../../../core/model/entry/entry-warnings';
+import { formatOutcome } from '../../../core/model/entry/stage-notes';
 import { escapeLine, toSingleLine, toTitleLine } from '../../../core/model/entry/untrusted-text';
 import { findExcerpts, listEntryLines } from '../../../core/reading/search/entry-passage';
 import { isGuideHit, listEntryHits, type MixedHit } from '../../../core/reading/search/guide-hits';
@@ -65,7 +66,10 @@ function labelIfRelated({ via }: Pick<Hit<unknown>, 'via'>, lines: readonly Pass
 }
 
 function listBody(hit: Hit<EntryView>, position: number): readonly PassageLine[] {
-  return labelIfRelated(hit, listEntryLines(findExcerpts(hit, position), position));
+  const lines = labelIfRelated(hit, listEntryLines(findExcerpts(hit, position), position));
+  const texts = lines.map(({ text }) => text);
+  const outcome = formatOutcome(hit.entry, texts);
+  return outcome === undefined ? lines : [...lines, { text: outcome, isCode: false }];
 }
 
 /** Formats a result's ID or path, and its details. The line is never cut off, because people click and copy it. */

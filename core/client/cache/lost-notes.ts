@@ -30,8 +30,9 @@ export async function keepCachedNotes(env: Env, { entries, connection }: Project
   const ownNotes: KeptNote[] = [];
   for (const note of cached.notes) {
     const { id, kind, origin, versionId, at, text } = note;
+    const stance = 'stance' in note ? note.stance : undefined;
     if (isNoteBy(note, connection.client))
-      ownNotes.push({ id, kind, entry: entryKey({ origin, id: versionId }), at, text });
+      ownNotes.push({ id, kind, entry: entryKey({ origin, id: versionId }), at, text, ...(stance && { stance }) });
   }
   await keepNotes(env, connection, ownNotes);
   await eraseKeptNotes(env, connection, cached.retractions);

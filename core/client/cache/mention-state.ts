@@ -14,10 +14,13 @@ import {
 } from '../../model/entry/done-mentions';
 import { getPersonName } from '../../model/entry/entry';
 import { listNamesOf } from '../../model/entry/mentions';
+import type { UserList } from '../../model/lifecycle/asked-users';
+import type { MentionState } from '../../model/protocol/responses';
 import { type HubUser, UserFile } from '../state/user-file';
 
 interface StoredState {
   readonly names: readonly string[];
+  readonly teams?: MentionState['teams'];
   /** The mentions and replies that an editor window has shown a notification for. The hub never gets these. */
   readonly announced: DoneMentions;
   /** What the user was done with before there were positions. Only `catalog/upgrade` reads it. */
@@ -33,17 +36,26 @@ function isMentionList(value: unknown): value is DoneMentions {
 
 /** A corrupt file is treated as missing, because the next session writes it again. */
 export const MENTION_STATE = new UserFile<StoredState>('mentions', (value, user) => {
-  const { names, done, announced } = (value ?? {}) as Partial<StoredState>;
+  const { names, teams, done, announced } = (value ?? {}) as Partial<StoredState>;
   return {
     names: Array.isArray(names) ? names : listNamesOf(getPersonName(user.client), () => false),
+    ...(Array.isArray(teams?.names) && { teams }),
     done: isMentionList(done) ? done : NOTHING_DONE,
     announced: isMentionList(announced) ? announced : NOTHING_DONE,
   };
 });
 
-export async function saveMentionNames(env: Env, user: HubUser, names: readonly string[]): Promise<void> {
-  await MENTION_STATE.edit(env, user, (state) => (isDeepStrictEqual(state.names, names) ? state : { ...state, names }));
+export async function saveMentionNames(env: Env, user: HubUser, { names, teams }: MentionState): Promise<void> {
+  await MENTION_STATE.edit(env, user, (state) =>
+    isDeepStrictEqual([state.names, state.teams], [names, teams]) ? state : { ...state, names, teams },
+  );
 }
+
+/** The hub's users as of the last session, so that a proposal shows who is awaited without a request. */
+export const KNOWN_USERS = new UserFile<(UserList & { readonly digest: string }) | null>('users', (value) => {
+  const users = value as (UserList & { readonly digest: string }) | undefined;
+  return Array.isArray(users?.names) ? users : null;
+});
 
 /**
  * Records that the user is notified of these mentions and replies.

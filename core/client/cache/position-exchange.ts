@@ -7,16 +7,29 @@ import type { MentionState } from '../../model/protocol/responses';
 import { storePositions } from '../state/positions-file';
 import type { HubUser } from '../state/user-file';
 import type { HubSession } from '../transport/hub-session';
-import { saveMentionNames } from './mention-state';
+import { KNOWN_USERS, saveMentionNames } from './mention-state';
 
 /**
  * Stores the state in a `hello` or in a message to a listener.
  * @returns whether the positions still differ from the hub's
  */
 export async function receiveMentionState(env: Env, user: HubUser, state: MentionState): Promise<boolean> {
-  await saveMentionNames(env, user, state.names);
+  await saveMentionNames(env, user, state);
   const { list } = await storePositions(env, user, state.positions ?? []);
   return list.digest !== state.positions_digest;
+}
+
+/** Fetches the hub's users if they have changed, or forgets them if the user may no longer know them. */
+export async function updateKnownUsers(
+  session: Pick<HubSession, 'request'>,
+  env: Env,
+  user: HubUser,
+  { users_digest: digest }: MentionState,
+): Promise<void> {
+  if ((await KNOWN_USERS.read(env, user))?.digest === digest) return;
+  if (digest === undefined) return void (await KNOWN_USERS.edit(env, user, () => null));
+  const { names, limits } = await session.request({ kind: 'user_names' }, 'user_names');
+  await KNOWN_USERS.edit(env, user, () => ({ digest, names, limits }));
 }
 
 /** A request may have only so many values. */

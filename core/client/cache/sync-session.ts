@@ -20,7 +20,7 @@ import { updateHideNotices } from './hide-notices';
 import { assertNoLostEntries } from './lost-entries';
 import { NoteHandBack } from './lost-notes';
 import { handBackRetractions } from './lost-retractions';
-import { exchangePositions, receiveMentionState } from './position-exchange';
+import { exchangePositions, receiveMentionState, updateKnownUsers } from './position-exchange';
 import type { SyncStatus } from './sync-status';
 
 interface SyncSessionOptions {
@@ -157,12 +157,16 @@ export class SyncSession {
     const ignoreFailure = onHubError(() => undefined);
     const differs = (state: MentionState) => receiveMentionState(env, connection, state).catch(ignoreFailure);
     const exchange = (): Promise<void> => exchangePositions(session, env, connection).catch(ignoreFailure);
+    const updateUsers = (state: MentionState) => updateKnownUsers(session, env, connection, state).catch(ignoreFailure);
     session.onMentionState = async (state) => {
       // Don't wait, because the response comes after this message.
+      void this.noticeQueue.run(() => updateUsers(state));
       if (await differs(state)) void this.noticeQueue.run(exchange);
     };
     const state = session.hello.mention_state;
-    if (state !== undefined && (await differs(state))) await exchange();
+    if (state === undefined) return;
+    if (await differs(state)) await exchange();
+    await updateUsers(state);
   }
 
   /** Saves the hub's addresses and features, which its `hello` lists, in the connection file. */

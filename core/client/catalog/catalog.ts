@@ -13,7 +13,7 @@ import { lazy } from '../../base/lazy';
 import { type GuideView, parseGuideReference } from '../../documents/guides/guide';
 import { isPage } from '../../documents/guides/page-names';
 import { selectSyncProgress, type SyncProgress } from '../../machine/cache-db/entry-cache';
-import { EntryReader, type EntryHistory, type FlagAnswer } from '../../machine/cache-db/entry-reader';
+import { EntryReader, type EntryHistory } from '../../machine/cache-db/entry-reader';
 import { selectEntryUpTo, selectNumberedVersion } from '../../machine/cache-db/feed-queries';
 import {
   type ForYou,
@@ -25,6 +25,7 @@ import {
   type MentionedEntry,
   type RepliedEntry,
   selectForYou,
+  type Answer,
 } from '../../machine/cache-db/for-you';
 import { type Backlog, type ImportOrder, selectImported } from '../../machine/cache-db/import-queries';
 import { selectNote, selectNotedBy } from '../../machine/cache-db/note-table';
@@ -39,10 +40,12 @@ import { type LookupPolicy, type FoundEntry, lookUpEntries } from '../../machine
 import { isDerivedId } from '../../model/context-files/model';
 import { type StoredEntry, entryKey } from '../../model/entry/entry';
 import { ENTRY_TYPES, type EntryType } from '../../model/entry/entry-types';
-import { type Conversation, NO_CONVERSATION, type Note } from '../../model/entry/notes';
+import { type Conversation, getReplyText, NO_CONVERSATION, type Note } from '../../model/entry/notes';
 import type { ArrivedEntry } from '../../model/entry/read-mark';
-import type { RelatedEntry } from '../../model/entry/stage';
+import { isOpenProposal, type RelatedEntry } from '../../model/entry/stage';
 import { isDocument } from '../../model/entry/stage-notes';
+import type { Tally } from '../../model/entry/tally';
+import { addAwaited } from '../../model/lifecycle/asked-users';
 import type { Recipient } from '../../model/lifecycle/audience';
 import type { VersionName, Lifecycle } from '../../model/lifecycle/lifecycle';
 import { findNewsInEffect } from '../../model/lifecycle/news';
@@ -56,6 +59,7 @@ import type { Hit } from '../../reading/search/rank';
 import { describeUnknownProject } from '../../reading/search/unknown-project';
 import type { EntryQuery, MixedQuery } from '../../reading/view/entry-query';
 import { type EntryView, type FileEntry, getFirstVersionName, type ReceivedView } from '../../reading/view/entry-view';
+import { KNOWN_USERS } from '../cache/mention-state';
 import { createProjectCache, hasNarrowSubscription } from '../cache/project-cache';
 import type { ProgressListener } from '../guides/indexed-guide';
 import { toFileEntry } from '../local-index/indexed-entry';
@@ -325,9 +329,22 @@ export class Catalog {
     return Promise.all(
       results.map(async (result) => {
         if (result === undefined) return undefined;
-        return { ...result, entry: await this.markForgotten(addChangedSource(result.entry)) };
+        return { ...result, entry: await this.addAwaited(await this.markForgotten(addChangedSource(result.entry))) };
       }),
     );
+  }
+
+  /** Adds the users who have yet to answer to a shared proposal's tally, as `get` does. */
+  async addAwaited<E extends EntryView>(entry: E): Promise<E> {
+    if (!isOpenProposal(entry) || entry.number === undefined) return entry;
+    const cache = await this.source.findCache().catch(onHubError(() => undefined));
+    const users = cache && (await KNOWN_USERS.read(this.options.env, cache.connection));
+    return addAwaited(entry, entry.origin ?? this.project, users ?? undefined);
+  }
+
+  /** See {@link EntryReader.countVoices}. */
+  countVoices(name: VersionName, content: string | undefined): Promise<Tally | undefined> {
+    return this.source.readShared((_, entryReader) => entryReader.countVoices(name, content));
   }
 
   /** Sets `forgotten` on an old proposal that many accepted ADRs have followed, as `get` does. */
@@ -508,7 +525,8 @@ export class Catalog {
   async findNote(sequence: number): Promise<Omit<Note, 'isOpen'> | undefined> {
     return (await this.source.findCache())?.entries.read((sql) => {
       const reply = selectReply(sql, sequence);
-      return reply === undefined ? selectNote(sql, sequence) : { ...reply, kind: 'reply' as const };
+      if (reply === undefined) return selectNote(sql, sequence);
+      return { ...reply, kind: 'reply' as const, text: getReplyText(reply.text, reply.stance) };
     });
   }
 
@@ -633,7 +651,7 @@ export type {
   Category,
   EntryHistory,
   Feed,
-  FlagAnswer,
+  Answer,
   MentionedEntry,
   ProgressListener,
   ProjectTotals,

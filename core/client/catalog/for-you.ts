@@ -8,6 +8,7 @@ import type { Note } from '../../model/entry/notes';
 import { hasReadItem } from '../../model/entry/read-mark';
 import type { Recipient } from '../../model/lifecycle/audience';
 import type { ReceivedView } from '../../reading/view/entry-view';
+import { listOpenProposals } from '../../reading/view/open-proposals';
 import { MENTION_STATE } from '../cache/mention-state';
 import { createUnsubscribedCache, findProjectCache, hasNarrowSubscription } from '../cache/project-cache';
 import { loadReadMark, type StoredReadMark } from '../cache/read-marks';
@@ -20,7 +21,7 @@ export interface UserForYou extends ForYou {
   readonly names: readonly string[];
 }
 
-interface UserForYouQuery extends Pick<ForYouQuery, 'limit' | 'listsProposals' | 'entrySequence'> {
+interface UserForYouQuery extends Pick<ForYouQuery, 'limit' | 'listsProposals' | 'listsTasks' | 'entrySequence'> {
   /** Selects all replies and answers since a time, instead of the unread ones. */
   readonly since?: Date | undefined;
   /** Saves loading the machine's read mark again. */
@@ -97,7 +98,8 @@ async function selectFromBoth(catalog: Catalog, user: User, query: ForYouQuery):
     replied: combine(cached?.replied, fetched?.replied, ({ replies }) => replies.at(-1)),
     answers: combine(cached?.answers, fetched?.answers, (answer) => answer),
     flags: combineEntries(cached?.flags, fetched?.flags),
-    proposals: combineEntries(cached?.proposals, fetched?.proposals),
+    proposals: listOpenProposals(combineEntries(cached?.proposals, fetched?.proposals)),
+    tasks: combineEntries(cached?.tasks, fetched?.tasks),
   };
 }
 
@@ -106,8 +108,8 @@ export async function loadUser(catalog: Catalog, mark: StoredReadMark | undefine
   const { env } = catalog.options;
   const connection = await readConnection(catalog.reader, env);
   if (connection === undefined || connection.client === '') return undefined;
-  const { names } = await MENTION_STATE.read(env, connection);
-  const user = { client: connection.client, names, positions: await POSITIONS.read(env, connection) };
+  const { names, teams } = await MENTION_STATE.read(env, connection);
+  const user = { client: connection.client, names, teams, positions: await POSITIONS.read(env, connection) };
   if (mark === undefined || mark.hasPositions === true) return user;
 
   const { carryOverReads } = await import('./upgrade/read-replies');
@@ -117,21 +119,21 @@ export async function loadUser(catalog: Catalog, mark: StoredReadMark | undefine
   return { ...user, positions: [...user.positions, ...carried] };
 }
 
-const NOTHING: UserForYou = { mentioned: [], replied: [], answers: [], flags: [], proposals: [], names: [] };
+const NOTHING: UserForYou = { mentioned: [], replied: [], answers: [], flags: [], proposals: [], tasks: [], names: [] };
 
 /**
  * Uses only local files, so call {@link refreshUnsubscribed} first.
  * @throws HubError if the connection or the cache is unusable
  */
 export async function loadForYou(catalog: Catalog, query: UserForYouQuery): Promise<UserForYou> {
-  const { since, isSelected = () => true, limit, listsProposals, entrySequence } = query;
+  const { since, isSelected = () => true, limit, listsProposals, listsTasks, entrySequence } = query;
   const mark = query.mark ?? (await loadReadMark(catalog.reader, catalog.options.env));
   const user = await loadUser(catalog, mark);
   if (user === undefined) return NOTHING;
 
   const { project } = (await readConnection(catalog.reader, catalog.options.env)) ?? {};
   const range = since && { replyRange: { afterSequence: 0, since: since.toISOString() }, listsRead: true };
-  const selection = { nowMs: Date.now(), isSelected, limit, project, listsProposals, entrySequence };
+  const selection = { nowMs: Date.now(), isSelected, limit, project, listsProposals, listsTasks, entrySequence };
   return {
     ...(await selectFromBoth(catalog, user, { ...selection, ...describeMachine(mark), ...range })),
     names: user.names,

@@ -5,7 +5,7 @@ import { type EntrySummary, selectEntrySummaries } from '../../machine/cache-db/
 import { CachedVersions } from '../../machine/cache-db/version-source';
 import type { Sqlite } from '../../machine/database/sqlite';
 import { type EntryKind, ENTRY_KINDS, getEntryKind } from '../../model/entry/entry-kind';
-import type { Stage } from '../../model/entry/stage';
+import { isOpenProposal, type Stage } from '../../model/entry/stage';
 import type { Versions } from '../../model/lifecycle/lifecycle';
 import type { CatalogSource } from './catalog-source';
 
@@ -33,7 +33,8 @@ function categorize(sql: Sqlite, summaries: readonly EntrySummary[], claimedSequ
   );
   return summaries.map((summary) => {
     const { fields, versions } = lifecycles.get(summary.sequence) ?? {};
-    const stage = fields?.stage ?? summary.declaredStage ?? 'current';
+    const isProposal = fields !== undefined && isOpenProposal(fields);
+    const stage = isProposal ? 'proposed' : (fields?.stage ?? summary.declaredStage ?? 'current');
     return {
       ...summary,
       isListed: fields?.dormant !== true,

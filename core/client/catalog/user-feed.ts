@@ -30,9 +30,8 @@ import {
   mergeReadMarks,
   type ReadMark,
 } from '../../model/entry/read-mark';
-import { toSafeName } from '../../model/entry/untrusted-text';
+import type { Tally } from '../../model/entry/tally';
 import { isRead, listReadPositions } from '../../model/lifecycle/audience';
-import { getPersonName } from '../../model/protocol/roles';
 import { type EntryQuery, createEntryTest } from '../../reading/view/entry-query';
 import type { ReceivedView } from '../../reading/view/entry-view';
 import { claimAnnouncements, MENTION_STATE } from '../cache/mention-state';
@@ -42,7 +41,7 @@ import type { ProjectPaths } from '../project/project-directory';
 import { hasRuleFiles } from '../rules/has-rule-files';
 import { type Connection, readConnection } from '../state/connection-file';
 import { POSITIONS } from '../state/positions-file';
-import type { Backlog, CacheSummary, Catalog, FlagAnswer, MentionedEntry, OpenFlag, RepliedEntry } from './catalog';
+import type { Answer, Backlog, CacheSummary, Catalog, MentionedEntry, OpenFlag, RepliedEntry } from './catalog';
 import type { FeedQuery, Feed } from './feed';
 import { describeMachine, loadForYou, loadUser, refreshUnsubscribed } from './for-you';
 import { KnownArrivals } from './known-arrivals';
@@ -52,7 +51,7 @@ export interface UserFeedQuery
   extends
     Pick<EntryQuery, 'project' | 'kind'>,
     Pick<FeedQuery, 'listsImports' | 'listsReplaced'>,
-    Pick<ForYouQuery, 'listsProposals'> {
+    Pick<ForYouQuery, 'listsProposals' | 'listsTasks'> {
   /**
    * Selects the entries that the hub received since this time, whether or not they were read, instead of unread ones.
    */
@@ -67,6 +66,7 @@ export interface UserFeed extends Feed {
   readonly flags: readonly OpenFlag[];
   /** Empty unless the query asks for them. */
   readonly proposals: readonly ReceivedView[];
+  readonly tasks: readonly ReceivedView[];
   /** The entries with mentions that wait for the user, read or not, even beyond the limit. Empty for a time range. */
   readonly mentioned: readonly MentionedEntry[];
   readonly hasMoreMentions: boolean;
@@ -74,8 +74,8 @@ export interface UserFeed extends Feed {
   readonly hasMention: (entry: ReceivedView) => boolean;
   /** Says why mentions and replies may be missing. */
   readonly forYouWarning: string | undefined;
-  /** The answers to the user's own flags. */
-  readonly answers: readonly FlagAnswer[];
+  /** The answers to the user's own flags, and the results of proposals. */
+  readonly answers: readonly Answer[];
   /** The entries with replies for the user. */
   readonly replied: readonly RepliedEntry[];
   readonly hasMoreReplies: boolean;
@@ -166,12 +166,13 @@ export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Prom
   // A reply matters even if its entry is a draft that was withdrawn.
   const matchesFilter = createEntryTest({ project, kind, includesDormant: true }, catalog.project);
   const forYouWarning = await refreshUnsubscribed(catalog);
-  const { mentioned, replied, answers, flags, proposals, names } = await loadForYou(catalog, {
+  const { mentioned, replied, answers, flags, proposals, tasks, names } = await loadForYou(catalog, {
     since,
     mark: storedReadMark,
     isSelected: matchesFilter,
     limit: MAX_FOR_YOU_ENTRIES + 1,
     listsProposals: query.listsProposals,
+    listsTasks: query.listsTasks,
   });
   const hasMention = (entry: ReceivedView): boolean => {
     if (since !== undefined) return mentionsUser(entry.content, names);
@@ -196,6 +197,7 @@ export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Prom
     backlogEntries: backlogEntries.slice(0, room),
     flags,
     proposals,
+    tasks,
     lookedAt: storedReadMark?.lookedAt,
     lastSequence: summary.progress?.cursor?.sequence ?? 0,
   };
@@ -216,32 +218,40 @@ export async function loadLatestEntries(
   return [...news, ...rules, ...(await catalog.getBacklogEntries(imports, limit - entries.length))];
 }
 
-interface UnreadReplies {
-  /** As the hub has it. */
+export interface RepliesBeforeAccepting {
+  /** As the hub has it, but with the tally for the text that is accepted. */
   readonly entry: ReceivedView;
-  /** Oldest first, and never empty. */
-  readonly replies: readonly Note[];
+  /** Read or not. */
+  readonly objections: readonly Note[];
+  /** Oldest first. An agreement without a text is only in the tally. */
+  readonly unread: readonly Note[];
 }
 
 /**
- * Finds other users' unread replies to one of the project's entries. Unlike the feed, it includes those
- * that aren't for the user, because an objection matters to whoever accepts the entry.
+ * Finds what a user should see before they accept one of the project's entries. Unlike the feed, it includes the replies
+ * that aren't for the user.
+ * @returns undefined if the entry isn't shared
  */
-export async function findUnreadReplies(catalog: Catalog, id: string): Promise<UnreadReplies | undefined> {
+export async function findRepliesBeforeAccepting(
+  catalog: Catalog,
+  { id, tally }: { readonly id: string; readonly tally?: Tally | undefined },
+): Promise<RepliesBeforeAccepting | undefined> {
   const mark = await loadReadMark(catalog.reader, catalog.options.env);
   const user = mark && (await loadUser(catalog, mark));
   const history = user && (await catalog.history({ origin: catalog.project, id }));
   if (user === undefined || history === undefined) return undefined;
 
-  const { entry, versions } = history;
-  const progress = new PositionList(user.positions).find(versions.map(entryKey));
+  const entry = await catalog.addAwaited({ ...history.entry, tally });
+  const progress = new PositionList(user.positions).find(history.versions.map(entryKey));
   const { wasRead } = describeMachine(mark);
-  const conversation = await catalog.loadConversation(entry, Infinity);
-  const replies = conversation.replies.notes.filter(
-    (reply) =>
-      !isNoteBy(reply, user.client) && !isRead(reply, progress, Date.now()) && wasRead?.(entry, reply) !== true,
-  );
-  return replies.length === 0 ? undefined : { entry, replies };
+  const isObjection = ({ sequence }: Note): boolean =>
+    tally?.objected.some((voice) => voice.sequence === sequence) === true;
+  const isUnread = (reply: Note): boolean =>
+    !isNoteBy(reply, user.client) && !isRead(reply, progress, Date.now()) && wasRead?.(entry, reply) !== true;
+
+  const { notes } = (await catalog.loadConversation(entry, Infinity)).replies;
+  const unread = notes.filter((reply) => reply.text !== '' && !isObjection(reply) && isUnread(reply));
+  return { entry, objections: notes.filter(isObjection), unread };
 }
 
 /** Marks individual entries as read, for all of the user's projects and editor windows. */
@@ -373,16 +383,6 @@ export async function undoMarking(
     }),
   );
 }
-
-const FLAG_ANSWERS: Readonly<Record<FlagAnswer['answer'], string>> = {
-  corrected: 'corrected it',
-  confirmed: 'confirmed that it still applies',
-  retired: 'retired it',
-  cleared: 'cleared the flag without changing it',
-};
-
-export const describeFlagAnswer = ({ flag, answer, client }: Pick<FlagAnswer, 'flag' | 'answer' | 'client'>): string =>
-  `You marked it as ${flag}, and ${toSafeName(getPersonName(client)) || 'another user'} ${FLAG_ANSWERS[answer]}.`;
 
 /** Lists the files that change when the user reads something or chooses Done, here or elsewhere. */
 export const listReadStateFiles = (env: Env, connection: Connection): string[] => [

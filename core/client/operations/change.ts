@@ -81,6 +81,10 @@ export interface EntryUpdate {
   readonly state?: TaskState | undefined;
   readonly correction?: Correction | undefined;
   readonly fields?: MetadataFields | undefined;
+  /** One line, which is added to the end of the entry. */
+  readonly outcome?: string | undefined;
+  /** Shares a task's new state whatever the policy says, because readers wait for it. */
+  readonly sharesState?: boolean | undefined;
 }
 
 /**
@@ -122,7 +126,7 @@ export interface ChangeArguments {
   /** Changes parts of entries, and shares only those changes. */
   readonly update: { readonly updates: readonly EntryUpdate[]; readonly isLocal?: boolean };
   /** Makes a proposal, a draft or an obsolete entry current, and retires the entries that compete with it. */
-  readonly accept: { readonly id: string };
+  readonly accept: { readonly id: string; readonly outcome?: string | undefined };
   /** Puts the drafts that were merged into the default branch into effect, so that readers get their text. */
   readonly promote: object;
   /**
@@ -261,6 +265,8 @@ export interface Step extends Pick<ProjectItem, 'id' | 'type' | 'title'> {
   readonly version?: PublishedEntry | undefined;
   /** Set if the version is current for readers at once, and not a draft, even if it is shared from a branch. */
   readonly takesEffectNow?: boolean;
+  /** Set if it turns a proposal down. */
+  readonly isRejection?: boolean;
   /** Set if readers may not get what the user expects. `onNotice` gets the same text when it is sent. */
   readonly warning?: string | undefined;
   /** Something to tell the user about the edited file, such as that its new status had to be in English. */

@@ -29,7 +29,7 @@ import { rememberAnswers } from '../../machine/git/answers';
 import { findRepositoryRoot } from '../../machine/git/repository';
 import { getSharedContent } from '../../model/context-files/parse';
 import type { LeftOutSections } from '../../model/context-files/section-notes';
-import type { EntryName, EntryType, FlagChange } from '../../model/entry/entry';
+import type { EntryName, EntryType, FlagChange, Stance } from '../../model/entry/entry';
 import type { MentionNotice } from '../../model/entry/mention-notice';
 import { hasAtSign } from '../../model/entry/mentions';
 import { getDeclaredStage } from '../../model/entry/status';
@@ -497,7 +497,7 @@ export class Checkout {
     return sendWorktreeOutboxes(this.loaded.getFolder(), { signal, log });
   }
 
-  /** Lists the users that a text can mention. If the hub doesn't give their names, lists those in the cache. */
+  /** Lists the users and teams that a text can mention. If the hub doesn't give their names, lists those in the cache. */
   async listUserNames(): Promise<readonly string[]> {
     const { loadUserNames } = await import('./mention-notice');
     return loadUserNames(this.loaded);
@@ -514,9 +514,9 @@ export class Checkout {
    * Replies to any project's entry, and then receives the reply, so that it shows at once.
    * @throws HubError. Replies aren't queued, so keep the text for the user.
    */
-  async reply(entry: EntryView, text: string): Promise<SentReply> {
+  async reply(entry: EntryView, text: string, stance?: Stance): Promise<SentReply> {
     const { sendReply } = await import('./replies');
-    const reply = await sendReply(this.loaded, entry, text);
+    const reply = await sendReply(this.loaded, entry, text, stance);
     await this.receive(REQUEST_TIMEOUT_MS);
     return reply;
   }

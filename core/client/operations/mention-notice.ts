@@ -2,6 +2,7 @@
 
 import { HubError, onHubError } from '../../base/errors';
 import { selectRecentClients } from '../../machine/cache-db/client-queries';
+import { selectEntryCounts } from '../../machine/cache-db/project-totals';
 import { type EntryName, type EntryType, getPersonName } from '../../model/entry/entry';
 import {
   type CheckedMentions,
@@ -9,7 +10,7 @@ import {
   type MentionNotice,
   summarizeMentions,
 } from '../../model/entry/mention-notice';
-import { listMentions } from '../../model/entry/mentions';
+import { EVERYONE, listMentions } from '../../model/entry/mentions';
 import { isPersonName, RESERVED_NAMES } from '../../model/protocol/roles';
 import { findProjectCache } from '../cache/project-cache';
 import { requireConnection } from '../state/connection-file';
@@ -39,20 +40,22 @@ async function requestNames({ paths, options }: LoadedProject, entry?: Omit<Entr
   const response = await withSession(opening, (session) =>
     session.request({ kind: 'user_names', entry }, 'user_names'),
   );
-  return { names: keepUserNames(response.names), without_access: response.without_access };
+  return { ...response, names: keepUserNames(response.names) };
 }
 
 async function readCachedNames({ paths, options }: LoadedProject): Promise<string[]> {
   const cache = await findProjectCache(paths, options.env, () => undefined);
   if (cache === undefined) return [];
   const clients = (await cache.entries.read(selectRecentClients)) ?? [];
-  return keepUserNames([cache.connection.client, ...clients].map(getPersonName));
+  const projects = (await cache.entries.read(selectEntryCounts))?.keys() ?? [];
+  const users = keepUserNames([cache.connection.client, ...clients].map(getPersonName));
+  return [...new Set([...users, ...projects, EVERYONE])];
 }
 
-/** Lists the hub's users, or else those that the cache knows because they have shared an entry. */
+/** Lists the hub's users and then its teams, or else those that the cache knows because they have shared an entry. */
 export function loadUserNames(loaded: LoadedProject): Promise<readonly string[]> {
   return requestNames(loaded)
-    .then(({ names }) => names)
+    .then(({ names, teams = [] }) => [...names, ...teams])
     .catch(onHubError(() => readCachedNames(loaded)))
     .catch(onHubError(() => []));
 }

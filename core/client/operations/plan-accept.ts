@@ -6,7 +6,9 @@
  * - a proposal or an earlier decision. Its status is changed, and the entries that compete with it are retired.
  */
 
-import { HubError } from '../../base/errors';
+import { removeColorCodes } from '../../base/color-codes';
+import { HubError, onHubError } from '../../base/errors';
+import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { isUnfilledCopy } from '../../documents/records/own-status';
 import { type DecisionRecord, getRecordStage } from '../../documents/records/record';
 import { removeFormatting } from '../../model/context-files/formatting';
@@ -15,6 +17,7 @@ import { isRuleEntryId } from '../../model/entry/rule-id';
 import { ACCEPT_TOOL, type Stage } from '../../model/entry/stage';
 import { formatBranch } from '../../model/entry/stage-notes';
 import { getDeclaredStage } from '../../model/entry/status';
+import { listStandingAgreements, type Tally } from '../../model/entry/tally';
 import { toSafeName, toSingleLine } from '../../model/entry/untrusted-text';
 import { setField } from '../../model/fields/edit';
 import type { DeclaredStage } from '../../model/fields/status';
@@ -40,7 +43,29 @@ export interface AcceptPlan extends Plan {
   readonly title: string;
   /** Says how the accepted text differs from the file's. */
   readonly note?: string | undefined;
+  /** Who has agreed to the text that is accepted, and who objects. */
+  readonly tally?: Tally | undefined;
+  /** The line that is added to the file. */
+  readonly outcome?: string | undefined;
 }
+
+/** Writes the outcome as one line. The names have no `@`, which would ask their users again. */
+function formatOutcome(text: string, tally: Tally | undefined): string {
+  const words = removeColorCodes(text).trim().replaceAll(/\s+/g, ' ');
+  if (words === '') throw new HubError('usage', 'The outcome is empty, so nothing was accepted.');
+  // Links are welcome, but HTML could hide the names, and a heading's or a fence's marker would change the file's parts.
+  const sentence = words.replaceAll(/(`[^`]+`)|<(?=[!/?a-z])(?!https?:)|^[#>`~=*_+-]/gi, escapeMarker);
+
+  const agreed = tally === undefined ? [] : listStandingAgreements(tally).map(({ user }) => user);
+  const objected = tally?.objected.map(({ user }) => user) ?? [];
+  const lists: string[] = [];
+  if (agreed.length > 0) lists.push(`Agreed: ${agreed.join(', ')}.`);
+  if (objected.length > 0) lists.push(`Objected: ${objected.join(', ')}.`);
+  if (lists.length === 0) return sentence;
+  return [/[\p{L}\p{N})`]$/u.test(sentence) ? `${sentence}.` : sentence, ...lists].join(' ');
+}
+
+const escapeMarker = (match: string, code?: string): string => code ?? `\\${match}`;
 
 /** Only a decision says that it is accepted. For other types, the empty status removes the field. */
 const getAcceptedStatus = ({ type }: ProjectItem): string => (type === 'decision' ? 'Accepted' : '');
@@ -201,6 +226,7 @@ async function planRecordSteps(
   item: ProjectItem,
   record: DecisionRecord,
   status: DeclaredStage,
+  outcome: string | undefined,
   policy: Policy,
 ): Promise<Step[]> {
   const { listReplacedEntryIds, planRecordAcceptance } = await import('./plan-record-status');
@@ -212,7 +238,7 @@ async function planRecordSteps(
     { ...policy, appliesVerdictToSharedText: false },
   );
   const steps = [
-    ...(await planRecordAcceptance(loaded, item, record, status)),
+    ...(await planRecordAcceptance(loaded, item, record, status, outcome)),
     ...retirements.map((step) => ({ ...step, awaitedId: item.id })),
   ];
   assertNoRefusal(steps);
@@ -242,11 +268,13 @@ async function planEntrySteps(
   loaded: LoadedProject,
   item: ProjectItem,
   status: Stage,
+  outcome: string | undefined,
   policy: Policy,
 ): Promise<Step[]> {
   const { id } = item;
   const isSettled = status === 'current' && !isUnfilledCopy(item.content ?? '');
-  const acceptance: EntryUpdate[] = isSettled ? [] : [{ id, fields: { status: getAcceptedStatus(item) } }];
+  const fields = isSettled ? {} : { status: getAcceptedStatus(item) };
+  const acceptance: EntryUpdate[] = isSettled && outcome === undefined ? [] : [{ id, fields, outcome }];
   const rivals = [...(await findRivals(loaded, item)), ...(await findReplacedRecords(loaded, item))];
   const retirements = rivals.map((rival): EntryUpdate => ({
     id: rival.id,
@@ -267,6 +295,25 @@ async function planEntrySteps(
   const isCurrentForReaders = item.versions.length > 0 && hasNothingToSend;
   const awaitedId = isCurrentForReaders ? undefined : id;
   return steps.map((step) => (step.id === id ? step : { ...step, awaitedId }));
+}
+
+/** An unreachable hub or an unusable cache stops only an outcome, whose names would be wrong for good. */
+async function loadTally(loaded: LoadedProject, item: ProjectItem, isNeeded: boolean): Promise<Tally | undefined> {
+  const { id } = item.versions.findLast(({ sequence = 0 }) => sequence > 0) ?? {};
+  if (id === undefined) return undefined;
+  if (isNeeded && !(await loaded.receive(REQUEST_TIMEOUT_MS)).isCurrent)
+    throw new HubError('unreachable', "Couldn't ask the hub who has agreed, so nothing was accepted.", {
+      advice: 'Try again when it is reachable, or accept without an outcome and add that later.',
+    });
+  const tally = loaded.getCatalog().countVoices({ origin: loaded.project, id }, item.content);
+  return isNeeded ? tally : tally.catch(onHubError(() => undefined));
+}
+
+/** Puts a draft into effect with the text that a step has edited, instead of with the text that was shared. */
+function takeEffectNow(step: Step): Step {
+  const { version } = step;
+  if (version === undefined) return step;
+  return { ...step, version: { ...version, meta: { ...version.meta, tool: ACCEPT_TOOL } }, takesEffectNow: true };
 }
 
 /** @throws HubError if the entry can't be made current from this checkout. Nothing is written then. */
@@ -292,12 +339,19 @@ export async function planAcceptance(
   const draft = status === 'proposed' || status === 'obsolete' ? undefined : await findDraft(loaded, item);
   const draftSteps = draft === undefined ? [] : await planDraft(loaded, item, draft);
   const acceptedText = draftSteps[0]?.version?.content;
-  if (isMirrored && acceptedText !== undefined) {
+  const tally = await loadTally(loaded, item, change.outcome !== undefined);
+  const outcome = change.outcome === undefined ? undefined : formatOutcome(change.outcome, tally);
+  if (isMirrored && acceptedText !== undefined && outcome === undefined) {
     const advice = `${loaded.project} is mirrored, so a draft becomes current only when it is merged. To warn readers now, flag the entry that it replaces.`;
     throw new HubError('usage', `${name} has a draft, which can't be accepted here.`, { advice });
   }
-  if (draft !== undefined && acceptedText !== undefined)
-    return { steps: draftSteps, was: 'draft', id, title: getTitle(acceptedText), note: describeDraft(item, draft) };
+  const note = draft && describeDraft(item, draft);
+  if (acceptedText !== undefined && outcome === undefined)
+    return { steps: draftSteps, was: 'draft', id, title: getTitle(acceptedText), note, tally };
+  if (acceptedText !== undefined && note !== undefined)
+    throw new HubError('bad_data', `Your files don't have the draft of ${name}, so they can't take its outcome.`, {
+      advice: 'Check out the branch that has it, and share your edits.',
+    });
 
   // Otherwise, change the status in the entry's file, which has to exist and be up to date.
   if (status === undefined) {
@@ -308,7 +362,9 @@ export async function planAcceptance(
 
   const steps =
     item.record === undefined
-      ? await planEntrySteps(loaded, item, status, policy)
-      : await planRecordSteps(loaded, item, item.record, status, policy);
-  return { steps, was: status, id, title };
+      ? await planEntrySteps(loaded, item, status, outcome, policy)
+      : await planRecordSteps(loaded, item, item.record, status, outcome, policy);
+  if (acceptedText === undefined || isMirrored) return { steps, was: status, id, title, tally, outcome };
+  const ownSteps = steps.filter((step) => step.id === id).map(takeEffectNow);
+  return { steps: [...ownSteps, ...draftSteps.slice(1)], was: 'draft', id, title, tally, outcome };
 }

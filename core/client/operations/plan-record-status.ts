@@ -11,6 +11,7 @@ import { HubError } from '../../base/errors';
 import { shellQuote } from '../../base/shell-quote';
 import { type DecisionRecord, getRecordStage } from '../../documents/records/record';
 import { SUPERSEDES_LINE } from '../../documents/records/replacement-claims';
+import { addOutcome } from '../../documents/records/writing/add-outcome';
 import {
   editStatus,
   hasUnfilledStatus,
@@ -49,6 +50,10 @@ export interface StatusChange {
   readonly kind: StatusKind;
   readonly successor?: Target | undefined;
   readonly reason?: string | undefined;
+  /** One line, which is added to the end of the record. */
+  readonly outcome?: string | undefined;
+  /** Set if only the outcome is added. */
+  readonly keepsStatus?: boolean | undefined;
 }
 
 /**
@@ -111,7 +116,7 @@ const clearDraftMark = (text: string): string =>
 function toEdit(
   root: string,
   records: readonly DecisionRecord[],
-  { record, kind, successor, reason }: StatusChange,
+  { record, kind, successor, reason, outcome, keepsStatus }: StatusChange,
 ): RecordEdit {
   if (!isMarkdown(record.path)) throw createStatusError(record, "isn't Markdown, the only format that ctx writes");
   if (record.key !== '') throw createStatusError(record, 'holds several ADRs');
@@ -122,17 +127,18 @@ function toEdit(
   const mention = successor && toMention(successor, record.path);
   const baseText = mention === undefined ? previousText : removeSupersedes(previousText, mention);
   const status = { kind, successor: mention, reason: reason && escapeInline(reason.trim().replaceAll(/\s+/g, ' ')) };
-  const text = editStatus(
-    kind === 'accepted' ? clearDraftMark(baseText) : baseText,
-    status,
-    readOutlinesBeside(root, records, record),
-  );
-  if (text !== undefined) return { kind: 'record', path: record.path, text, previousText };
-  throw createStatusError(
-    record,
-    'has no status that ctx can change safely',
-    'Edit its status yourself, or shorten it to one word, such as "Accepted".',
-  );
+  const undraftedText = kind === 'accepted' ? clearDraftMark(baseText) : baseText;
+  const neighbors = readOutlinesBeside(root, records, record);
+  const editedText = keepsStatus === true ? previousText : editStatus(undraftedText, status, neighbors);
+  if (editedText === undefined) {
+    const advice = 'Edit its status yourself, or shorten it to one word, such as "Accepted".';
+    throw createStatusError(record, 'has no status that ctx can change safely', advice);
+  }
+
+  const text = outcome === undefined ? editedText : addOutcome(editedText, outcome);
+  if (text === undefined)
+    throw createStatusError(record, 'ends in a code block or a comment', 'Close it, or write the outcome yourself.');
+  return { kind: 'record', path: record.path, text, previousText };
 }
 
 /** Plans sending a record's new status, if the record was shared. */
@@ -252,7 +258,15 @@ export async function planStatusChanges(
     const location = { file: path.join(root, record.path), line: 1, text: edit.text.replace(/^\uFEFF/, '') };
     const contents = { before: edit.previousText ?? '', after: edit.text };
     const notice = describeEnglishStatus(kind, readOutlinesBeside(root, items.collection.records, record));
-    steps.push({ ...step, edit, location, awaitedId, contents, notice });
+    steps.push({
+      ...step,
+      edit,
+      location,
+      awaitedId,
+      contents,
+      notice,
+      ...(kind === 'rejected' && { isRejection: true }),
+    });
   }
   return steps;
 }
@@ -313,6 +327,7 @@ export async function planRecordAcceptance(
   { id }: ProjectItem,
   record: DecisionRecord,
   status: DeclaredStage,
+  outcome: string | undefined,
 ): Promise<Step[]> {
   const items = await loaded.readRecords();
   const find = (locations: DecisionRecord['replaces']): DecisionRecord[] =>
@@ -328,7 +343,8 @@ export async function planRecordAcceptance(
   // A status that was never filled in counts as current, but accepting the record is how to settle it.
   const isSettled =
     status === 'current' && (record.key !== '' || !hasUnfilledStatus(readRecordText(loaded.paths.root, record.path)));
-  return planStatusChanges(loaded, isSettled ? [] : [{ record, kind: 'accepted' }, ...retirements]);
+  if (isSettled && outcome === undefined) return [];
+  return planStatusChanges(loaded, [{ record, kind: 'accepted', outcome, keepsStatus: isSettled }, ...retirements]);
 }
 
 /** Lists the current entries in `.context` that a record says it supersedes. */

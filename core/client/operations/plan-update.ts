@@ -16,6 +16,7 @@ import { isRuleEntryId } from '../../model/entry/rule-id';
 import { getDeclaredStage } from '../../model/entry/status';
 import { formatAuthor, toSingleLine } from '../../model/entry/untrusted-text';
 import { getStaleNote, getField } from '../../model/fields/parse';
+import { findRejection } from '../../model/fields/status-doubt';
 import { assertStatus, buildConfirmedFields, buildRetiredFields } from '../../model/lifecycle/verdicts';
 import { getTextForms } from '../../stored-forms/shares/legacy-text';
 import { getLocalId } from '../project/local-entries';
@@ -52,12 +53,12 @@ async function buildVerdictFields(
 ): Promise<MetadataFields> {
   if (verdict === undefined) return {};
   if (verdict.kind === 'retire')
-    return buildRetiredFields(getToday(), verdict.reason, verdict.by && (await loaded.addTitle(verdict.by)));
+    return buildRetiredFields(content, getToday(), verdict.reason, verdict.by && (await loaded.addTitle(verdict.by)));
 
   const fields = buildConfirmedFields(getToday());
   const isEdit = state !== undefined || correction !== undefined;
   if (isEdit || getDeclaredStage({ type, content }) !== 'obsolete') return fields;
-  const wasRetired = getField(content, 'status')?.startsWith('Retired on ') === true;
+  const wasRetired = /^(?:Retired|Rejected) on /.test(getField(content, 'status') ?? '');
   if (wasRetired || hasLostReplacement(await loaded.readEntries(), content))
     return { ...fields, status: await findPreviousStatus(loaded.getFolder(), type, versions) };
   throw createObsoleteError(loaded.getArgument({ id, versions }), title);
@@ -89,10 +90,10 @@ async function planInFile(
   { isLocal = false, sentIds }: UpdateOptions,
   policy: Policy,
 ): Promise<Step> {
-  const { verdict, state, correction } = update;
+  const { verdict, state, correction, outcome } = update;
   if (state !== undefined && item.type !== 'task') throw new HubError('bad_data', 'Only tasks have a state.');
   const fields = { ...update.fields, ...(await buildVerdictFields(loaded, item, update)) };
-  const edit = { kind: 'update', fields, state, correction } as const;
+  const edit = { kind: 'update', fields, state, correction, outcome } as const;
 
   const original = (await loaded.indexEntries()).get(item.id);
   if (original === undefined) throw new Error('expected an entry in a file');
@@ -105,7 +106,8 @@ async function planInFile(
 
   const planSharing = async (): Promise<Step> => {
     const isTaskStateOnly = verdict === undefined && correction === undefined && update.fields === undefined;
-    if (!isChanged || isLocal || (isTaskStateOnly && !policy.sharesTaskState)) return toStep(item);
+    const sharesState = policy.sharesTaskState || update.sharesState === true;
+    if (!isChanged || isLocal || (isTaskStateOnly && !sharesState)) return toStep(item);
     const awaitedId = item.versions.length === 0 ? undefined : await findAwaitedId(loaded, verdict);
     if (awaitedId !== undefined && sentIds?.has(awaitedId) !== true && item.state !== 'retracted')
       return deferRetirement(item, awaitedId);
@@ -130,6 +132,7 @@ async function planInFile(
 
   return {
     ...step,
+    ...(verdict?.kind === 'retire' && findRejection(entry.content) !== undefined && { isRejection: true }),
     title: entry.title,
     edit,
     contents: { before: item.content, after: after.content },
@@ -187,7 +190,7 @@ async function planWithoutFile(loaded: LoadedProject, item: ProjectItem, verdict
     throw new HubError('bad_data', "Its replacement isn't shared, so readers would be left with neither entry.", {
       advice: shellCommand`Share that first: ctx share --id ${awaitedId}`,
     });
-  const { status = '' } = buildRetiredFields(getToday(), verdict.reason, verdict.by);
+  const { status = '' } = buildRetiredFields(item.content ?? '', getToday(), verdict.reason, verdict.by);
   return { ...(await planRetirement(loaded, item, status)), clearsFlag: hasFlag ? 'version' : undefined };
 }
 

@@ -16,7 +16,7 @@ import { type HubSession, withSession } from '../transport/hub-session';
 /** After this long, the same words are a new note, and not another attempt. */
 const ATTEMPT_MS = 7 * DAY_MS;
 
-interface NewNote extends Pick<KeptNote, 'kind' | 'entry' | 'text'> {
+interface NewNote extends Pick<KeptNote, 'kind' | 'entry' | 'text' | 'stance'> {
   /** Names the entry even if it is edited between two attempts. */
   readonly firstKey: string;
 }
@@ -27,7 +27,8 @@ interface Sender {
   readonly signal?: AbortSignal | undefined;
 }
 
-const hasSameWords = (kept: KeptNote, note: NewNote): boolean => kept.kind === note.kind && kept.text === note.text;
+const hasSameWords = (kept: KeptNote, note: NewNote): boolean =>
+  kept.kind === note.kind && kept.text === note.text && kept.stance === note.stance;
 
 function findAttempt(notes: readonly KeptNote[], note: NewNote): KeptNote | undefined {
   const oldestTime = new Date(Date.now() - ATTEMPT_MS).toISOString();
@@ -47,12 +48,13 @@ export async function sendNote<Response extends { readonly note_id?: string | un
 ): Promise<Response> {
   const user = await requireConnection(paths, env);
   const ignoreFailure = onHubError(() => undefined);
-  const { kind, entry, text, firstKey } = note;
+  const { kind, entry, text, stance, firstKey } = note;
   const newAttempt = {
     id: toNoteId(randomUUID()),
     kind,
     entry,
     text,
+    ...(stance && { stance }),
     at: new Date().toISOString(),
     attemptOn: firstKey,
   };

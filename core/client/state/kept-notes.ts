@@ -8,8 +8,8 @@ import { shellQuote } from '../../base/shell-quote';
 import { DAY_MS, pluralize } from '../../base/units';
 import { NOTES_ORIGIN } from '../../machine/cache-db/note-table';
 import type { Env } from '../../machine/files/platform';
-import { entryKey, isNoteKind } from '../../model/entry/entry';
-import { isNoteBy, type NoteKind } from '../../model/entry/notes';
+import { entryKey, isNoteKind, type Stance } from '../../model/entry/entry';
+import { getReplyText, isNoteBy, type NoteKind } from '../../model/entry/notes';
 import { escapeInvisible } from '../../model/entry/untrusted-text';
 import { getNoteText } from '../../model/sync/entry-flags';
 import type { SequencedMark } from '../../model/sync/validate-incoming';
@@ -23,6 +23,7 @@ export interface KeptNote {
   readonly at: string;
   /** Empty if it has none, or was erased. An erased note stays listed, so that a restore can't bring it back. */
   readonly text: string;
+  readonly stance?: Stance | undefined;
   /** A position in the log at which the hub agreed with this copy. Without it, the next session asks the hub. */
   readonly checkedAt?: number | undefined;
   /** Set until its sender has been told that it arrived. It has the key of the entry's first version. */
@@ -70,10 +71,12 @@ export async function keepNotes(env: Env, user: HubUser, newNotes: readonly Kept
 export function listOwnNotes(marks: readonly SequencedMark[], client: string): KeptNote[] {
   const notes: KeptNote[] = [];
   for (const mark of marks) {
-    const { id, kind, origin, ids, at, sequence } = mark;
-    if (!isNoteKind(kind) || mark.restates !== undefined || !isNoteBy(mark, client)) continue;
+    const { id, kind, origin, ids, at, sequence, stance } = mark;
+    const isWrittenByHub = mark.restates !== undefined || mark.outdates !== undefined;
+    if (!isNoteKind(kind) || isWrittenByHub || !isNoteBy(mark, client)) continue;
     const text = kind === 'reply' ? mark.reason : getNoteText(mark);
-    notes.push({ id, kind, entry: entryKey({ origin, id: ids[0] ?? '' }), at, text, checkedAt: sequence });
+    const entry = entryKey({ origin, id: ids[0] ?? '' });
+    notes.push({ id, kind, entry, at, text, ...(stance && { stance }), checkedAt: sequence });
   }
   return notes;
 }
@@ -104,9 +107,12 @@ export async function listLostNotes(env: Env, user: HubUser): Promise<KeptNote[]
 }
 
 /** Returns the command that sends a note again. */
-function formatResendCommand({ kind, entry, text }: KeptNote): string {
+function formatResendCommand({ kind, entry, stance, ...note }: KeptNote): string {
+  if (stance === 'done' || stance === 'reopen') return `ctx task ${stance} ${escapeInvisible(shellQuote(entry))}`;
+  const text = getReplyText(note.text, stance);
   const words =
     kind === 'reply' ? ['ctx', 'reply', entry] : ['ctx', 'flag', entry, kind === 'unflagged' ? 'none' : kind];
+  if (stance !== undefined) words.push(`--${stance}`);
   if (text.startsWith('-')) words.push('--');
   if (text !== '') words.push(text);
   return escapeInvisible(words.map(shellQuote).join(' '));

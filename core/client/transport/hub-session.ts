@@ -10,7 +10,7 @@ import { formatSeconds } from '../../base/program-io';
 import type { MirrorLabels } from '../../machine/cache-db/entry-cache';
 import { raceAbort, withTimeout } from '../../machine/deadline';
 import { asHubError } from '../../machine/files/file-errors';
-import type { EntryName, PublishedEntry, ReplyFormat } from '../../model/entry/entry';
+import type { EntryName, PublishedEntry, ReplyFormat, Stance } from '../../model/entry/entry';
 import { escapeLine } from '../../model/entry/untrusted-text';
 import { parseHubAddress } from '../../model/protocol/hub-address';
 import type { Cursor } from '../../model/protocol/log-line';
@@ -388,8 +388,14 @@ export class HubSession {
     return this.request({ kind: 'mark', ...body }, 'marked');
   }
 
-  reply(to: EntryName, text: string, format?: ReplyFormat, note_id?: string): Promise<ResponseOf<'replied'>> {
-    return this.request({ kind: 'reply', to, text, format, note_id }, 'replied');
+  reply(
+    to: EntryName,
+    text: string,
+    format?: ReplyFormat,
+    note_id?: string,
+    stance?: Stance,
+  ): Promise<ResponseOf<'replied'>> {
+    return this.request({ kind: 'reply', to, text, format, stance, note_id }, 'replied');
   }
 
   eraseNote(sequence: number): Promise<MarkReport> {

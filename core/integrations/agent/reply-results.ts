@@ -10,8 +10,10 @@ import { renderFencedEntry } from '../../model/entry/untrusted-text';
 const MARGIN_BYTES = 300;
 
 /** The extra `#` puts the heading one level below the entry's. */
-const renderReply = (reply: Note, name: string, maxBytes: number): string =>
-  `#${renderFencedEntry(`Note ${reply.sequence} · ${describeNote(reply)} · ${getNoteDay(reply)}`, reply.text, name, maxBytes)}`;
+function renderReply(reply: Note, name: string, maxBytes: number): string {
+  const heading = `Note ${reply.sequence} · ${describeNote(reply)} · ${getNoteDay(reply)}`;
+  return reply.text === '' ? `### ${heading}\n\n` : `#${renderFencedEntry(heading, reply.text, name, maxBytes)}`;
+}
 
 /**
  * Formats the newest replies that fit, oldest first. The newest one is always there, although it may be cut.

@@ -13,7 +13,8 @@ import { type EntryNotes, listReplyCount } from '../../model/entry/notes';
 import { describeCorrections } from '../../model/entry/search-corrections';
 import { addShareNote, getShareNote, renderNewerVersion } from '../../model/entry/share-notes';
 import { getStageLabel } from '../../model/entry/stage';
-import { getStageNotes } from '../../model/entry/stage-notes';
+import { formatOutcome, getStageNotes } from '../../model/entry/stage-notes';
+import { describeTally, type Tally } from '../../model/entry/tally';
 import {
   wrapInFence,
   renderFencedEntry,
@@ -44,6 +45,7 @@ interface ResultEntry extends PacketEntry {
   readonly heading?: string | undefined;
   readonly label?: string | undefined;
   readonly replies?: EntryNotes;
+  readonly tally?: Tally | undefined;
   readonly replaced_for?: readonly { readonly project: string; readonly date: string }[] | undefined;
 }
 
@@ -133,7 +135,7 @@ function formatSummary(
   if (replaced_for !== undefined) fields.push(formatReplacedBy(replaced_for));
 
   const label = entry.label === undefined || name.endsWith(entry.label) ? '' : `${entry.label}: `;
-  const lines = [label + toTitleLine(title), ...excerpts].filter(Boolean);
+  const lines = [label + toTitleLine(title), ...excerpts, formatOutcome(entry, excerpts)].filter(Boolean);
 
   const shareNote = getShareNote(entry, RELEASED_WORDING);
   const notes = [...getStageNotes(entry, RELEASED_WORDING)];
@@ -268,8 +270,10 @@ function formatEntrySection(entry: ResultEntry, maxBytes: number): string {
 
 /** The replies may have overtaken the text, so a long text doesn't push them out. They get up to a third of the room. */
 function formatEntryWithReplies(entry: ResultEntry, maxBytes: number): string {
+  const tally = describeTally(entry.tally);
   const replies = entry.replies && formatReplies(entry.replies, entry.name ?? entry.id, Math.floor(maxBytes / 3));
-  return formatEntrySection(entry, maxBytes - utf8Length(replies ?? '')) + (replies ?? '');
+  const conversation = (tally === undefined ? '' : `${tally}\n\n`) + (replies ?? '');
+  return formatEntrySection(entry, maxBytes - utf8Length(conversation)) + conversation;
 }
 
 function formatFullEntry(entry: ResultEntry, maxBytes: number): string {

@@ -13,6 +13,8 @@ import {
   NO_CONVERSATION,
   type Note,
 } from '../../model/entry/notes';
+import { isOpenProposal } from '../../model/entry/stage';
+import type { Tally } from '../../model/entry/tally';
 import {
   type Lifecycle,
   type Version,
@@ -25,7 +27,9 @@ import { type NoteAnswer, NoteThread } from '../../model/lifecycle/note-thread';
 import { findReplacedReferences } from '../../model/lifecycle/references';
 import { buildVersionHistory, type VersionHistory } from '../../model/lifecycle/version-history';
 import type { EntryFlags } from '../../model/sync/entry-flags';
+import { countVoices } from '../../reading/view/count-stances';
 import {
+  type ReplyFacts,
   type ShareFacts,
   type FileEntry,
   type ReceivedView,
@@ -41,7 +45,7 @@ import { selectSyncProgress } from './entry-cache';
 import { createPrematurityTest, selectFlags } from './flag-queries';
 import { selectFlaggedBy, selectNotes } from './note-table';
 import type { CachedEntry } from './queries';
-import { hasRepliesAfter, ReplyQueries } from './reply-queries';
+import { hasRepliesAfter, hasStances, ReplyQueries } from './reply-queries';
 import { type CheckoutEntries, CachedVersions } from './version-source';
 
 /** What a checkout adds to the cache. */
@@ -97,6 +101,7 @@ export class EntryReader {
   );
   readonly getHeldFiles = lazy((): HeldFiles => this.options.heldFiles ?? this.readSyncProgress()?.held ?? {});
   private readonly hasReplies = lazy((): boolean => this.sql !== undefined && hasRepliesAfter(this.sql, 0));
+  private readonly hasStances = lazy((): boolean => this.sql !== undefined && hasStances(this.sql));
 
   /** @param sql undefined if the project has no cache */
   constructor(
@@ -126,7 +131,7 @@ export class EntryReader {
       lifecycle,
       predecessors: this.shared.lifecycles.listPredecessors(lifecycle),
       flag,
-      replyCount: this.countReplies(() => this.shared.loadVersions(row)),
+      replies: this.describeReplies(() => this.shared.loadVersions(row)),
       share: version.origin === checkout?.project ? checkout.getVersionShare(version.id) : undefined,
       name: ambiguousIds.has(version.id) ? entryKey(version) : undefined,
       location: locate?.(version),
@@ -175,7 +180,7 @@ export class EntryReader {
         shared,
         held: shared === undefined ? this.getHeldFiles()[entryKey(name)] : this.findHeldState(shared),
         flag: this.getFlags()[entryKey({ origin, id: newestId })],
-        replyCount: this.countReplies(() => sharedVersions),
+        replies: this.describeReplies(() => sharedVersions),
         share,
         name: ambiguousIds.has(file.id) ? entryKey(name) : undefined,
         isProjectArchived: this.getArchivedProjects().has(origin),
@@ -252,6 +257,16 @@ export class EntryReader {
     return buildConversation(this.listNotes(name), replies, limit);
   }
 
+  /**
+   * Counts who agrees with a text, and who objects.
+   * @param content by default, the entry's newest
+   */
+  countVoices(name: VersionName, content: string | undefined): Tally | undefined {
+    const versions = this.shared.findVersions(name);
+    const replies = versions && this.getReplyQueries()?.listStances(versions);
+    return replies && countVoices(replies, versions, [content ?? versions.at(-1)?.content ?? '']);
+  }
+
   /** Lists what other users did about a person's flags, newest first. */
   listFlagAnswers(client: string): FlagAnswer[] {
     const names = this.sql === undefined ? [] : selectFlaggedBy(this.sql, client);
@@ -291,11 +306,15 @@ export class EntryReader {
   }
 
   /** Loads the versions only if the cache has any replies. */
-  private countReplies(loadVersions: () => Versions | undefined): number {
+  private describeReplies(loadVersions: () => Versions | undefined): ReplyFacts | undefined {
     const queries = this.getReplyQueries();
-    if (queries === undefined) return 0;
-    const versions = loadVersions();
-    return versions === undefined ? 0 : queries.count(versions);
+    const versions = queries && loadVersions();
+    const count = versions && queries?.count(versions);
+    if (queries === undefined || versions === undefined || !count) return undefined;
+
+    const isProposal = isOpenProposal(this.shared.lifecycles.describe(versions).fields);
+    const lastAt = isProposal ? queries.findLastTime(versions) : undefined;
+    return { count, versions, lastAt, stances: this.hasStances() ? queries.listStances(versions) : [] };
   }
 
   private readSyncProgress() {

@@ -102,6 +102,15 @@ export function selectProposedSequences(sql: Sqlite, origin: string, limit: numb
   return sql.all(query, origin, limit).map((row) => Number(row['sequence']));
 }
 
+/** Selects the versions of tasks that mention any of these names. */
+export const selectMentioningTasks = (sql: Sqlite, names: readonly string[]): number[] =>
+  selectSequences(
+    sql,
+    `from entries where +type = 'task' and sequence in
+      (select sequence from mentions where name in (select value from json_each(?)))`,
+    JSON.stringify(names),
+  );
+
 /** Selects the last entry up to a sequence number. */
 export function selectEntryUpTo(sql: Sqlite, sequence: number): StoredEntry | undefined {
   const [row] = sql.all('select line from entries where sequence <= ? order by sequence desc limit 1', sequence);

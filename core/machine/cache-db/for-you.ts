@@ -7,22 +7,28 @@ import { getOldestMentionTime } from '../../model/entry/done-mentions';
 import { entryKey, getPersonName } from '../../model/entry/entry';
 import { type EntryNotes, isNoteBy, keepNewestNotes, type Note, sortNotes } from '../../model/entry/notes';
 import { covers, PositionList, type Progress } from '../../model/entry/positions';
+import { isOpenTaskFor } from '../../model/lifecycle/asked-users';
 import {
+  findDecisionSequence,
+  findProposalResult,
   findTextMention,
   isFlagFor,
   isMentionOpen,
   isRead,
   type Mention,
+  type ProposalResult,
   type Recipient,
 } from '../../model/lifecycle/audience';
-import type { VersionName, Versions } from '../../model/lifecycle/lifecycle';
+import type { Lifecycle, VersionName, Versions } from '../../model/lifecycle/lifecycle';
 import type { FlaggedView, ReceivedView } from '../../reading/view/entry-view';
+import { isQuietProposal, listOpenProposals } from '../../reading/view/open-proposals';
 import type { Sqlite } from '../database/sqlite';
 import type { EntryReader, FlagAnswer } from './entry-reader';
-import { selectProposedSequences } from './feed-queries';
+import { selectMentioningTasks, selectProposedSequences } from './feed-queries';
 import { hasFlags } from './flag-queries';
-import { selectMentions } from './mention-table';
+import { selectMentionsOf } from './mention-table';
 import { selectFlaggedBy } from './note-table';
+import { selectDecidedProposals } from './proposal-queries';
 import { hasRepliesAfter, ReplyQueries, type ReplyRange } from './reply-queries';
 
 export interface MentionedEntry {
@@ -40,6 +46,14 @@ export interface RepliedEntry {
   readonly replies: readonly Note[];
 }
 
+export interface DecidedProposal extends ProposalResult {
+  /** The entry's newest version. */
+  readonly entry: ReceivedView;
+}
+
+/** How something that a user was part of has ended. They are told once. */
+export type Answer = FlagAnswer | DecidedProposal;
+
 /** A flagged entry, with the notes of all of its open flags. */
 export type OpenFlag = FlaggedView & EntryNotes;
 
@@ -49,12 +63,14 @@ export interface ForYou {
   readonly mentioned: readonly MentionedEntry[];
   /** The unread replies. One that mentions the user is in both lists. */
   readonly replied: readonly RepliedEntry[];
-  /** What other users did about the user's flags. */
-  readonly answers: readonly FlagAnswer[];
+  /** What other users did about the user's flags, and about the proposals that the user was asked about or took part in. */
+  readonly answers: readonly Answer[];
   /** The flags that the project has yet to answer. */
   readonly flags: readonly OpenFlag[];
   /** What the user's teammates have proposed for the project. */
   readonly proposals: readonly ReceivedView[];
+  /** The open tasks that mention the user, however old they are. */
+  readonly tasks: readonly ReceivedView[];
 }
 
 export interface ForYouQuery {
@@ -67,6 +83,8 @@ export interface ForYouQuery {
   readonly project?: string | undefined;
   /** Also lists the project's proposals. */
   readonly listsProposals?: boolean | undefined;
+  /** Also lists the user's tasks. */
+  readonly listsTasks?: boolean | undefined;
   /** Selects the entries with mentions, replies and answers. */
   readonly isSelected: (entry: ReceivedView) => boolean;
   /** Looks for mentions and replies only on the entry that has this version, without loading any other. */
@@ -84,12 +102,14 @@ export interface ForYouQuery {
 /** A quick test that saves loading the project's files. */
 export const mayHaveForYou = (
   sql: Sqlite,
-  { client, names }: Pick<Recipient, 'client' | 'names'>,
+  user: Pick<Recipient, 'client' | 'names' | 'teams'>,
   query: ForYouQuery,
 ): boolean =>
   hasRepliesAfter(sql, query.replyRange.afterSequence) ||
-  selectMentions(sql, names, getOldestMentionTime(query.nowMs)).length > 0 ||
-  selectFlaggedBy(sql, client).length > 0 ||
+  selectMentionsOf(sql, user, getOldestMentionTime(query.nowMs)).length > 0 ||
+  selectFlaggedBy(sql, user.client).length > 0 ||
+  selectDecidedProposals(sql, user, query.replyRange).length > 0 ||
+  (query.listsTasks === true && selectMentioningTasks(sql, user.names).length > 0) ||
   (query.project !== undefined && mayHaveOpenFlags(sql, query.project)) ||
   selectProposalCandidates(sql, query).length > 0;
 
@@ -139,7 +159,7 @@ class ForYouScan {
 
   listMentioned(): MentionedEntry[] {
     const { recipient, query } = this;
-    const places = selectMentions(this.sql, recipient.names, this.oldestTime);
+    const places = selectMentionsOf(this.sql, recipient, this.oldestTime);
     // Grouping them by entry would load every entry, also those beyond the limit.
     const names = new Map(places.map(({ sequence, name }) => [sequence, name]));
     const candidates = places
@@ -153,7 +173,10 @@ class ForYouScan {
       const entry = mentions.length === 0 ? undefined : this.describeIfSelected(versions);
       if (entry === undefined) continue;
       const isUnread = this.createUnreadTest(entry);
-      mentioned.push({ entry, mentions: mentions.map((mention) => ({ ...mention, isRead: !isUnread(mention) })) });
+      const listed = mentions
+        .map((mention) => ({ ...mention, isRead: !isUnread(mention) }))
+        .filter(({ isTeam, isRead: wasRead }) => query.listsClosed === true || !(isTeam && wasRead));
+      if (listed.length > 0) mentioned.push({ entry, mentions: listed });
     }
     return mentioned;
   }
@@ -161,7 +184,7 @@ class ForYouScan {
   listReplied(): RepliedEntry[] {
     const { sql, recipient, query } = this;
     if (!hasRepliesAfter(sql, query.replyRange.afterSequence)) return [];
-    const mentioning = new Set(selectMentions(sql, recipient.names, '').map(({ sequence }) => sequence));
+    const mentioning = new Set(selectMentionsOf(sql, recipient, '').map(({ sequence }) => sequence));
     const candidates = this.replyQueries
       .scanCandidates(recipient, query.replyRange, mentioning)
       .filter((last) => query.listsRead === true || !covers(this.findVersionProgress(last).read, last));
@@ -178,12 +201,21 @@ class ForYouScan {
     return replied;
   }
 
-  listAnswers(): FlagAnswer[] {
+  listAnswers(): Answer[] {
     const { isSelected, listsRead, replyRange } = this.query;
-    return this.entries
-      .listFlagAnswers(this.recipient.client)
+    return [...this.entries.listFlagAnswers(this.recipient.client), ...this.listDecidedProposals()]
       .filter((answer) => answer.at >= replyRange.since && isSelected(answer.entry))
-      .filter((answer) => listsRead === true || this.createUnreadTest(answer.entry)(answer));
+      .filter((answer) => listsRead === true || this.createUnreadTest(answer.entry)(answer))
+      .sort((a, b) => b.sequence - a.sequence);
+  }
+
+  listTasks(): ReceivedView[] {
+    if (this.query.listsTasks !== true) return [];
+    const { names } = this.recipient;
+    return this.entries
+      .describeNewest(this.entries.shared.loadBySequence(selectMentioningTasks(this.sql, names)))
+      .filter((task) => isOpenTaskFor(task, names))
+      .sort((a, b) => b.sequence - a.sequence);
   }
 
   listFlags(): OpenFlag[] {
@@ -192,17 +224,26 @@ class ForYouScan {
     return listOpenFlags(this.entries, project, this.recipient);
   }
 
-  /** An import's old proposals aren't news, so they are left out. */
+  /** An import's old proposals aren't news, so they are left out, like those that have gone quiet. */
   listProposals(): ReceivedView[] {
     const sequences = selectProposalCandidates(this.sql, this.query);
     if (sequences.length === 0) return [];
     const user = getPersonName(this.recipient.client);
-    return this.entries
-      .describeNewest(this.entries.shared.loadBySequence(sequences))
-      .filter(
-        ({ stage, news, author = '' }) => stage === 'proposed' && news !== undefined && getPersonName(author) !== user,
-      )
-      .sort((a, b) => b.sequence - a.sequence);
+    return listOpenProposals(this.entries.describeNewest(this.entries.shared.loadBySequence(sequences)))
+      .filter(({ news, author = '' }) => news !== undefined && getPersonName(author) !== user)
+      .filter((entry) => !isQuietProposal(entry, this.query.nowMs));
+  }
+
+  private listDecidedProposals(): DecidedProposal[] {
+    const { shared } = this.entries;
+    const decided: DecidedProposal[] = [];
+    for (const name of selectDecidedProposals(this.sql, this.recipient, this.query.replyRange)) {
+      const versions = shared.findVersions(name);
+      const result = versions && findProposalResult(shared.lifecycles.describe(versions));
+      if (versions === undefined || result === undefined || isNoteBy(result, this.recipient.client)) continue;
+      for (const entry of this.entries.describeNewest([versions])) decided.push({ ...result, entry });
+    }
+    return decided;
   }
 
   /** Finds what is stored under one version, which saves loading most entries that have nothing new. */
@@ -216,7 +257,7 @@ class ForYouScan {
     return this.positions.find(this.entries.shared.listIds(versions).map((id) => entryKey({ origin, id })));
   }
 
-  private createUnreadTest(entry: ReceivedView): (item: Mention | Note | FlagAnswer) => boolean {
+  private createUnreadTest(entry: ReceivedView): (item: Mention | Note | Answer) => boolean {
     const { nowMs, wasRead } = this.query;
     const progress = this.findProgress(this.entries.shared.findVersions(entry));
     return (item) => !isRead(item, progress, nowMs) && wasRead?.(entry, item) !== true;
@@ -243,14 +284,25 @@ class ForYouScan {
     return this.entries.describeNewest([versions]).find(this.query.isSelected);
   }
 
+  private findTextMention(lifecycle: Lifecycle, names: ReadonlyMap<number, string>): Mention | undefined {
+    const { names: ownNames, teams } = this.recipient;
+    const mention = findTextMention(lifecycle, names, ownNames);
+    const isTeam = mention !== undefined && teams !== undefined && !ownNames.includes(mention.name);
+    // The text's age counts from the first version with the team's paragraph.
+    const dated = isTeam ? findTextMention(lifecycle, names, teams.names) : mention;
+    const isRecent = dated !== undefined && dated.at >= this.oldestTime && (!isTeam || dated.at >= teams.since);
+    return isRecent ? dated : undefined;
+  }
+
   /** @param names the name by which a version or note of any entry mentions the user, by its position in the log */
   private listMentions(versions: Versions, names: ReadonlyMap<number, string>): Mention[] {
     const { recipient } = this;
     const flagNotes = this.entries.listNotes(versions[0]);
     const mentions: Mention[] = [];
 
-    const textMention = findTextMention(this.entries.shared.lifecycles.describe(versions), names, recipient.names);
-    if (textMention !== undefined && textMention.at >= this.oldestTime) mentions.push(textMention);
+    const lifecycle = this.entries.shared.lifecycles.describe(versions);
+    const textMention = this.findTextMention(lifecycle, names);
+    if (textMention !== undefined) mentions.push(textMention);
 
     const replies = this.replyQueries.listAt(versions, (sequence) => names.has(sequence));
     for (const note of [...flagNotes, ...replies]) {
@@ -259,7 +311,10 @@ class ForYouScan {
       if (name !== undefined) mentions.push({ sequence, at, ...(isResent && { isResent }), name, client, note });
     }
 
-    const fromOthers = sortNotes(mentions).filter((mention) => !isNoteBy(mention, recipient.client));
+    const decisionSequence = findDecisionSequence(lifecycle);
+    const fromOthers = sortNotes(mentions)
+      .filter((mention) => !isNoteBy(mention, recipient.client) && mention.sequence >= decisionSequence)
+      .map((mention): Mention => (recipient.names.includes(mention.name) ? mention : { ...mention, isTeam: true }));
     if (this.query.listsClosed === true || fromOthers.length === 0) return fromOthers;
     const lastOwnNote = this.replyQueries.listWrittenBy(versions, recipient.client).slice(-1);
     const progress = this.findProgress(versions);
@@ -275,5 +330,6 @@ export function selectForYou(sql: Sqlite, entries: EntryReader, recipient: Recip
     answers: scan.listAnswers(),
     flags: scan.listFlags(),
     proposals: scan.listProposals(),
+    tasks: scan.listTasks(),
   };
 }

@@ -1,6 +1,7 @@
 /** Stores which names each version and note mentions, so that finding a user's mentions reads no text. */
 
 import { listMentions } from '../../model/entry/mentions';
+import type { Recipient } from '../../model/lifecycle/audience';
 import type { Sqlite, SqlRow } from '../database/sqlite';
 
 /** A name is part of a text, so triggers erase it together with that text. */
@@ -46,6 +47,19 @@ export function insertNoteMentions(sql: Sqlite): void {
 
 export function deleteMentions(sql: Sqlite, sequence: number): void {
   sql.run('delete from mentions where sequence = ?', sequence);
+}
+
+/** Selects the places that have mentioned a user or their teams since a time, newest first. The user's own name wins. */
+export function selectMentionsOf(
+  sql: Sqlite,
+  { names, teams }: Pick<Recipient, 'names' | 'teams'>,
+  since: string,
+): NamedPlace[] {
+  const ownPlaces = selectMentions(sql, names, since);
+  if (teams === undefined) return ownPlaces;
+  const teamPlaces = selectMentions(sql, teams.names, teams.since > since ? teams.since : since);
+  const places = new Map([...teamPlaces, ...ownPlaces].map((place) => [place.sequence, place]));
+  return [...places.values()].sort((a, b) => b.sequence - a.sequence);
 }
 
 /** Selects the places that have mentioned any of the names since a time, newest first. */

@@ -1,10 +1,11 @@
 /** Reads replies from the cache: those on an entry, and those that a user is told of. */
 
-import { getPersonName, type ReplyFormat, REPOSITORY_CLIENT_PREFIX } from '../../model/entry/entry';
-import { type EntryNotes, isNoteBy, type Note, type Place, sortNotes } from '../../model/entry/notes';
+import { getPersonName, type ReplyFormat, REPOSITORY_CLIENT_PREFIX, type Stance } from '../../model/entry/entry';
+import { type EntryNotes, getReplyText, isNoteBy, type Note, type Place, sortNotes } from '../../model/entry/notes';
 import { isReplyFor, type Recipient, type WrittenNote } from '../../model/lifecycle/audience';
 import type { VersionName, Versions } from '../../model/lifecycle/lifecycle';
 import type { NewerReplies } from '../../reading/search/rank';
+import type { StanceReply } from '../../reading/view/count-stances';
 import type { Sqlite, SqlValue } from '../database/sqlite';
 import { selectNotes } from './note-table';
 import { IN_LIST } from './reply-table';
@@ -24,6 +25,7 @@ type ReplyRow = [
   text: string,
   format: ReplyFormat | null,
   isResent: 1 | null,
+  stance: Stance | null,
 ];
 
 /** A version with replies, and the place of the last one. */
@@ -40,6 +42,9 @@ const toRangeValues = ({ afterSequence, since }: ReplyRange): SqlValue[] => [aft
 export function hasRepliesAfter(sql: Sqlite, sequence: number): boolean {
   return sql.all('select 1 from replies where sequence > ? limit 1', sequence).length > 0;
 }
+
+export const hasStances = (sql: Sqlite): boolean =>
+  sql.all('select 1 from replies indexed by stances where stance not null limit 1').length > 0;
 
 /** Use an instance for one transaction only, and only if the cache has replies. */
 export class ReplyQueries {
@@ -64,6 +69,33 @@ export class ReplyQueries {
     const newest = `sequence in (select sequence from replies where ${ON_ENTRY} order by ${order} limit ?)`;
     const notes = this.select(newest, ...this.toEntryValues(versions), Math.min(limit, count));
     return { notes, omitted: count - notes.length };
+  }
+
+  /** Lists the replies whose stances count, oldest first. */
+  listStances(versions: Versions): StanceReply[] {
+    const query = `select sequence, client, at, is_resent, stance, version_id from replies indexed by stances
+      where stance not null and outdated_by is null and ${ON_ENTRY}`;
+    const replies = this.sql.all(query, ...this.toEntryValues(versions)).map((row): StanceReply => ({
+      sequence: Number(row['sequence']),
+      client: String(row['client']),
+      at: String(row['at']),
+      isResent: row['is_resent'] === 1 || undefined,
+      stance: row['stance'] as Stance,
+      versionId: String(row['version_id']),
+    }));
+    return sortNotes(replies);
+  }
+
+  /** Lists the positions of all lines that an entry's tally depends on. */
+  listStanceLines(versions: Versions): number[] {
+    const query = `select sequence, outdated_by from replies indexed by stances where stance not null and ${ON_ENTRY}`;
+    const rows = this.sql.all(query, ...this.toEntryValues(versions));
+    return rows.flatMap((row) => [row['sequence'], row['outdated_by']]).filter((line) => typeof line === 'number');
+  }
+
+  findLastTime(versions: Versions): string | undefined {
+    const [row] = this.sql.all(`select max(at) last from replies where ${ON_ENTRY}`, ...this.toEntryValues(versions));
+    return typeof row?.['last'] === 'string' ? row['last'] : undefined;
   }
 
   /** Only then does the order need the replies' times, which no index has. */
@@ -132,15 +164,16 @@ export class ReplyQueries {
 
   /** Selects replies, oldest first. They come as one JSON text, which is faster than passing many rows. */
   private select(condition: string, ...values: readonly SqlValue[]): Note[] {
-    const query = `select json_group_array(json_array(sequence, client, at, text, format, is_resent)) list from replies where ${condition}`;
+    const query = `select json_group_array(json_array(sequence, client, at, text, format, is_resent, stance)) list from replies where ${condition}`;
     const rows = JSON.parse(String(this.sql.all(query, ...values)[0]?.['list'])) as ReplyRow[];
-    const replies = rows.map(([sequence, client, at, text, format, isResent]): Note => ({
+    const replies = rows.map(([sequence, client, at, text, format, isResent, stance]): Note => ({
       sequence,
       kind: 'reply',
       client,
       at,
-      text,
+      text: getReplyText(text, stance ?? undefined),
       ...(format !== null && { format }),
+      ...(stance !== null && { stance }),
       ...(isResent === 1 && { isResent: true }),
       isOpen: false,
     }));
@@ -163,6 +196,7 @@ export class ReplyQueries {
         select replied.* from replied left join entries on id = version_id and +entries.origin = replied.origin
         where id is null or newest is not null or supersedes is not null
           or instr(line, ?) or (replied.origin ${IN_LIST} and instr(line, ?))
+          or (replied.origin ${IN_LIST} and version_id in (select version_id from replies where stance not null))
           or version_id in (select version_id from notes where person = ?)
           or version_id in (select version_id from replies indexed by replies_by_version where person = ?)
           or version_id in (select version_id from replies where sequence ${IN_LIST}))
@@ -170,7 +204,7 @@ export class ReplyQueries {
       from involved cross join replies indexed by replies_by_version using (origin, version_id)
       where person != ? and ${IN_RANGE} group by origin, version_id order by last desc`;
     const authorValues = [`"client":"${person}`, JSON.stringify(projects), `"client":"${REPOSITORY_CLIENT_PREFIX}`];
-    const involvedValues = [...authorValues, person, person, JSON.stringify([...mentioning])];
+    const involvedValues = [...authorValues, JSON.stringify(projects), person, person, JSON.stringify([...mentioning])];
     const rows = this.sql.all(query, range.afterSequence, ...involvedValues, person, ...toRangeValues(range));
     return rows.map((row) => ({
       origin: String(row['origin']),

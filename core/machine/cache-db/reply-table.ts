@@ -1,19 +1,22 @@
 /** Stores the cache's replies. A reply is a note that changes nothing about its entry. */
 
 import { MAX_REPLY_LENGTH } from '../../base/limits';
-import { type EntryType, getPersonName } from '../../model/entry/entry';
-import type { Note } from '../../model/entry/notes';
+import { type EntryType, getPersonName, parseStance } from '../../model/entry/entry';
+import { getReplyText, type Note } from '../../model/entry/notes';
 import type { SequencedMark } from '../../model/sync/validate-incoming';
 import type { SqlRow, Sqlite } from '../database/sqlite';
 import { extractTerms } from './full-text-index';
 import { insertMentions } from './mention-table';
 
-export interface CachedReply extends Pick<Note, 'sequence' | 'client' | 'at' | 'text' | 'format' | 'isResent'> {
+/** Its text is its line's content, which may be only its stance. */
+export interface CachedReply extends Omit<Note, 'kind' | 'isOpen'> {
   /** The ID of its line in the log. */
   readonly id: string;
   readonly origin: string;
   readonly versionId: string;
   readonly type: EntryType;
+  /** The position of the line which says that its user has changed their stance. */
+  readonly outdatedBy?: number | undefined;
 }
 
 export const IN_LIST = 'in (select value from json_each(?))';
@@ -21,12 +24,10 @@ export const IN_LIST = 'in (select value from json_each(?))';
 function insertReply(sql: Sqlite, reply: CachedReply): void {
   const { sequence, id, origin, versionId, type, client, at, text, format = null } = reply;
   const values = [sequence, id, origin, versionId, type, client, getPersonName(client), at, text, format];
-  sql.run(
-    'insert or replace into replies values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)',
-    ...values,
-    reply.isResent ? 1 : null,
-  );
-  sql.run('insert or replace into reply_words (rowid, terms) values (?, ?)', sequence, extractTerms(text));
+  const details = [reply.isResent ? 1 : null, reply.stance ?? null, reply.outdatedBy ?? null];
+  sql.run('insert or replace into replies values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)', ...values, ...details);
+  const terms = extractTerms(getReplyText(text, reply.stance));
+  sql.run('insert or replace into reply_words (rowid, terms) values (?, ?)', sequence, terms);
   insertMentions(sql, reply, text);
 }
 
@@ -44,6 +45,10 @@ export function deleteVersionReplies(sql: Sqlite, origin: string, versionIds: re
 }
 
 export function storeReply(sql: Sqlite, mark: SequencedMark, versionId: string): void {
+  if (mark.outdates !== undefined) {
+    const statement = 'update replies set outdated_by = ? where stance not null and origin = ? and id = ?';
+    return void sql.run(statement, mark.sequence, mark.origin, mark.outdates);
+  }
   // A hub refuses a longer reply, so this cuts only what a faulty one sends.
   const text = mark.reason.slice(0, MAX_REPLY_LENGTH);
   if (text.trim() !== '') insertReply(sql, { ...mark, versionId, text, isResent: mark.resent && true });
@@ -60,6 +65,8 @@ const toCachedReply = (row: SqlRow): CachedReply => ({
   text: String(row['text']),
   ...(row['format'] === 'markdown' && { format: 'markdown' }),
   ...(row['is_resent'] === 1 && { isResent: true }),
+  ...(row['stance'] !== null && { stance: parseStance(row['stance']) }),
+  ...(row['outdated_by'] !== null && { outdatedBy: Number(row['outdated_by']) }),
 });
 
 export const selectAllReplies = (sql: Sqlite): CachedReply[] => sql.all('select * from replies').map(toCachedReply);

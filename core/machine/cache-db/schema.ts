@@ -26,7 +26,7 @@ import { rebuildCache } from './upgrade/rebuild-cache';
  * Increase this number when the tables, the search terms or the rules for statuses change. Each cache is then rebuilt,
  * and programs with a lower number refuse it. They couldn't erase an entry's terms, which they compute differently.
  */
-const CACHE_VERSION = 9;
+const CACHE_VERSION = 10;
 
 /** Clears the cache, so that the next sync downloads all entries. */
 export const CLEAR_STATEMENTS = `
@@ -95,8 +95,11 @@ const STATEMENTS = `
     at text not null,
     text text not null,
     format text,
-    is_resent integer
+    is_resent integer,
+    stance text,
+    outdated_by integer
   );
+  create index if not exists stances on replies (origin, version_id) where stance not null;
   create index if not exists resent_replies on replies (origin, version_id) where is_resent;
   create index if not exists replies_by_version on replies (origin, version_id, type, person);
   ${MENTION_STATEMENTS}

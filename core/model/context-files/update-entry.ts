@@ -3,6 +3,9 @@
 import { removeColorCodes } from '../../base/color-codes';
 import { HubError } from '../../base/errors';
 import type { Span } from '../fields/fields';
+import { renderLabel } from '../fields/labels';
+import { OUTCOME_NAME } from '../fields/outcome';
+import { parseEntryText } from '../fields/parse';
 import { type ParsedText, parseText } from './add-inputs';
 import { findHiddenTextProblems } from './diagnose';
 import { applySplice, applySplices, closeEntry, detectLineEnding, setTaskState } from './insert';
@@ -22,6 +25,8 @@ export interface PartEdit {
   readonly fields: MetadataFields;
   readonly state?: TaskState | undefined;
   readonly correction?: Correction | undefined;
+  /** One line. */
+  readonly outcome?: string | undefined;
 }
 
 interface EntryInText {
@@ -95,17 +100,30 @@ function correctText(original: EntryInText, { oldText, newText }: Correction): E
   return reparse(corrected, removeOldTitleCopy(corrected.source.text, entry, corrected.entry));
 }
 
+/** Adds a paragraph, so that a field with the same name, which the author may have written, stays. */
+function addOutcome(original: EntryInText, outcome: string): EntryInText {
+  const { source, entry } = original;
+  const paragraph = getBodyIndent(entry.type, source.text, entry) + renderLabel(OUTCOME_NAME) + ` ${outcome}`;
+  const span = { start: entry.span.end, end: entry.span.end };
+  const text = detectLineEnding(source.text).repeat(2) + paragraph;
+  const updated = reparse(original, applySplice(source.text, { span, text }));
+  if (parseEntryText(updated.entry.content).fields.at(-1)?.name !== OUTCOME_NAME)
+    throw new HubError('bad_data', 'The entry ends in a code block or a comment, so an outcome would not be seen.');
+  return updated;
+}
+
 /**
- * Corrects a passage, sets a task's state and sets fields, in that order.
+ * Corrects a passage, sets a task's state, sets fields and adds an outcome, in that order.
  * @returns the file and the entry after the change
  * @throws HubError `bad_data` if the text to correct doesn't occur exactly once, or the entry's boundaries would change
  */
-export function updateEntry(original: EntryInText, { fields, state, correction }: PartEdit): EntryInText {
+export function updateEntry(original: EntryInText, { fields, state, correction, outcome }: PartEdit): EntryInText {
   let current = correction === undefined ? original : correctText(original, correction);
   if (state !== undefined && current.entry.state !== state) {
     const { text } = current.source;
     current = reparse(current, applySplice(text, setTaskState(text, current.entry, state)));
   }
   const { text } = current.source;
-  return reparse(current, applySplices(text, setMetadataFields(text, current.entry, fields)));
+  current = reparse(current, applySplices(text, setMetadataFields(text, current.entry, fields)));
+  return outcome === undefined ? current : addOutcome(current, outcome);
 }

@@ -79,6 +79,11 @@ export const isNoteKind = (kind: Mark['kind']): kind is FlagChange | 'reply' => 
 /** How a reply's text is read. A reply without a format is plain text. */
 export type ReplyFormat = 'markdown';
 
+/** What a reply says about its entry besides its text: about a proposal, or about another project's task. */
+export const STANCES = ['agree', 'object', 'done', 'reopen'] as const;
+export type Stance = (typeof STANCES)[number];
+export const parseStance = (value: unknown): Stance | undefined => STANCES.find((stance) => stance === value);
+
 /** A mark set by a reader to report that an entry is outdated or wrong. */
 export interface Flag {
   readonly kind: FlagKind;
@@ -132,6 +137,13 @@ export interface Mark {
   readonly person?: string;
   /** Only for a reply. */
   readonly format?: ReplyFormat | undefined;
+  /** Only for a reply. One without a text has this word as its content. */
+  readonly stance?: Stance | undefined;
+  /**
+   * In a reply that only the hub writes and no user sees, the ID of the line of a stance that its user has changed. If the
+   * new stance is erased or hidden, this stays, so that the old one doesn't count again.
+   */
+  readonly outdates?: string | undefined;
   /** Set on a note that an earlier log had, and that came back after a restore or with an import. */
   readonly resent?: Resend | undefined;
   /**
@@ -148,9 +160,14 @@ export interface Resend {
 }
 
 /** A mark as a line has it. See `mark-form.ts`. */
-export interface StoredMark extends Omit<Mark, 'format'> {
+export interface StoredMark extends Omit<Mark, 'format' | 'stance' | 'outdates'> {
   readonly kind: MarkKind;
-  readonly reply?: { readonly to: string; readonly format?: string };
+  readonly reply?: {
+    readonly to: string;
+    readonly format?: string;
+    readonly stance?: string;
+    readonly outdates?: string;
+  };
 }
 
 const isObject = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null;

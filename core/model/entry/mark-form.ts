@@ -4,21 +4,25 @@
  * will take a reply for a cleared flag.
  */
 
-import type { Mark, StoredMark } from './entry';
+import { type Mark, parseStance, type StoredMark } from './entry';
 
 export function decodeMark(stored: StoredMark): Mark {
   const { kind, origin, type, reply, resent } = stored;
   if (kind !== 'unflagged' || reply === undefined) return stored;
   // A reply in an unknown format is still readable as plain text.
   const format = reply.format === 'markdown' ? reply.format : undefined;
-  return { kind: 'reply', origin, type, ids: [reply.to], ...(format && { format }), ...(resent && { resent }) };
+  const stance = parseStance(reply.stance);
+  const outdates = typeof reply.outdates === 'string' ? reply.outdates : undefined;
+  const details = { ...(format && { format }), ...(stance && { stance }), ...(outdates && { outdates }) };
+  return { kind: 'reply', origin, type, ids: [reply.to], ...details, ...(resent && { resent }) };
 }
 
 /** The order of the fields is part of a line's digest. */
 export function encodeMark(mark: Mark): StoredMark {
   if (mark.kind !== 'reply') return { ...mark, kind: mark.kind };
-  const { origin, type, ids, sequences, format, resent } = mark;
-  const reply = { to: ids[0] ?? '', ...(format && { format }) };
+  const { origin, type, ids, sequences, format, stance, outdates, resent } = mark;
+  const details = { ...(format && { format }), ...(stance && { stance }), ...(outdates && { outdates }) };
+  const reply = { to: ids[0] ?? '', ...details };
   return {
     kind: 'unflagged',
     origin,

@@ -1,7 +1,7 @@
 /** Tells a text's writer whom its mentions reach. */
 
 import { abbreviateList } from '../../base/units';
-import { listNamesOf } from './mentions';
+import { EVERYONE, listNamesOf } from './mentions';
 
 /** Sentences for the writer. One with read limits gets none, because the hub doesn't tell them who its users are. */
 export interface MentionNotice {
@@ -14,7 +14,11 @@ export interface MentionNotice {
 /** The names after an `@` in some texts, and the hub's answer to `user_names` for their entry. */
 export interface CheckedMentions {
   readonly mentions: Iterable<string>;
-  readonly users: { readonly names: readonly string[]; readonly without_access?: readonly string[] | undefined };
+  readonly users: {
+    readonly names: readonly string[];
+    readonly teams?: readonly string[] | undefined;
+    readonly without_access?: readonly string[] | undefined;
+  };
 }
 
 const MAX_LISTED_NAMES = 10;
@@ -49,13 +53,17 @@ function toNotice({ notified, withoutAccess, unmatched }: Outcome): MentionNotic
   };
 }
 
+const describeTeam = (name: string): string =>
+  name === EVERYONE ? 'everyone who can read it' : `the users of ${name} who can read it`;
+
 export function summarizeMentions(checked: readonly CheckedMentions[]): MentionNotice {
   const outcome: Outcome = { notified: new Set(), withoutAccess: new Set(), unmatched: new Set() };
   for (const { mentions, users } of checked) {
     const isUser = (name: string): boolean => users.names.includes(name);
     for (const mention of mentions) {
       const matches = users.names.filter((user) => listNamesOf(user, isUser).includes(mention));
-      if (matches.length === 0) outcome.unmatched.add(mention);
+      if (users.teams?.includes(mention) === true) outcome.notified.add(describeTeam(mention));
+      else if (matches.length === 0) outcome.unmatched.add(mention);
       for (const user of matches)
         (users.without_access?.includes(user) === true ? outcome.withoutAccess : outcome.notified).add(user);
     }

@@ -20,6 +20,9 @@ export function listNamesOf(user: string, isUser: (name: string) => boolean): st
   return firstName === user || isUser(firstName) ? [user] : [user, firstName];
 }
 
+/** Mentions all who may read the entry, unless a user has this name. */
+export const EVERYONE = 'everyone';
+
 /** Matches `@`, and the wide forms of it that East Asian keyboards type. */
 export const AT_SIGN = /[@\uFF20\uFE6B]/;
 

@@ -2,7 +2,8 @@
 
 import { MAX_REASON_LENGTH, MAX_REPLY_LENGTH } from '../../base/limits';
 import { pluralize } from '../../base/units';
-import { type FlagChange, getPersonName, type ReplyFormat } from './entry';
+import { type FlagChange, getPersonName, type ReplyFormat, type Stance } from './entry';
+import { listTallyCounts, type Tally } from './tally';
 import { escapeInvisible, escapeLine, toSafeName } from './untrusted-text';
 
 export type NoteKind = FlagChange | 'reply';
@@ -20,6 +21,8 @@ export interface Note {
   readonly text: string;
   /** Absent for plain text. Only a reply can have a format. */
   readonly format?: ReplyFormat | undefined;
+  /** Only a reply can have one. Its text may then be empty. */
+  readonly stance?: Stance | undefined;
   /** Whether it is a flag that nothing has answered yet. */
   readonly isOpen: boolean;
 }
@@ -79,9 +82,13 @@ export function buildConversation(flagNotes: readonly Note[], replies: EntryNote
 export const isNoteBy = (note: Pick<Note, 'client'>, client: string): boolean =>
   getPersonName(note.client) === getPersonName(client);
 
-/** Whether a note is the user's own, and has a text that the hub can find. */
+/** Returns a reply's own words. A line can't be empty, so one without any has its stance as its content. */
+export const getReplyText = (content: string, stance: Stance | undefined): string =>
+  content === stance ? '' : content;
+
+/** Whether a note is the user's own, and says something that the hub can find. */
 export const canErase = (note: Note, client: string): boolean =>
-  note.sequence !== 0 && note.text !== '' && isNoteBy(note, client);
+  note.sequence !== 0 && (note.text !== '' || note.stance !== undefined) && isNoteBy(note, client);
 
 /** @returns undefined if the reply isn't too long */
 export const describeLongReply = ({ length }: string): string | undefined =>
@@ -89,9 +96,17 @@ export const describeLongReply = ({ length }: string): string | undefined =>
 
 export const READER_CANNOT_REPLY = 'Your role is reader, so you can’t reply. A hub operator can make you a writer.';
 
+interface MentionedName {
+  readonly name: string;
+  readonly isTeam?: true | undefined;
+}
+
+/** Returns `you`, or the user's team, such as `@shop`. */
+export const formatMentioned = ({ name, isTeam }: MentionedName): string => (isTeam ? `@${toSafeName(name)}` : 'you');
+
 /** Says who has mentioned the user. The result has no untrusted text. */
-export const describeMention = ({ client }: Pick<Note, 'client'>): string =>
-  `${toSafeName(getPersonName(client)) || 'Someone'} mentioned you`;
+export const describeMention = (mention: Pick<Note, 'client'> & MentionedName): string =>
+  `${toSafeName(getPersonName(mention.client)) || 'Someone'} mentioned ${formatMentioned(mention)}`;
 
 /** Returns what users call a note. */
 export function getNoteNoun({ kind }: Pick<Note, 'kind'>): 'flag' | 'answer' | 'reply' {
@@ -107,14 +122,31 @@ export function getNotesHeading(notes: readonly Pick<Note, 'kind'>[]): string {
 
 export const describeReplyCount = (count: number): string => pluralize(count, 'reply', 'replies');
 
-/** Returns the number of an entry's replies as a label, unless it has none. */
-export const listReplyCount = ({ reply_count: count }: { readonly reply_count?: number | undefined }): string[] =>
-  count === undefined ? [] : [describeReplyCount(count)];
+interface RepliedFields {
+  readonly reply_count?: number | undefined;
+  readonly tally?: Tally | undefined;
+}
+
+/** Returns the labels that count an entry's agreements, objections and replies, unless it has none. */
+export const listReplyCount = ({ reply_count: count, tally }: RepliedFields): string[] =>
+  count === undefined ? [] : [...listTallyCounts(tally), describeReplyCount(count)];
+
+const STANCE_VERBS: Readonly<Record<Stance, string>> = {
+  agree: 'agreed',
+  object: 'objected',
+  done: 'marked this done',
+  reopen: 'reopened this',
+};
 
 /** Says who did what. The result has no untrusted text. */
-export function describeNote({ kind, client, text }: Pick<Note, 'kind' | 'client' | 'text'>): string {
+export function describeNote({
+  kind,
+  client,
+  text,
+  stance,
+}: Pick<Note, 'kind' | 'client' | 'text' | 'stance'>): string {
   const writer = toSafeName(getPersonName(client));
-  if (kind === 'reply') return `${writer} replied`;
+  if (kind === 'reply') return `${writer} ${stance === undefined ? 'replied' : STANCE_VERBS[stance]}`;
   if (kind !== 'unflagged') return `${writer} marked this ${kind}`;
   return text === '' ? `${writer} cleared the flag` : `${writer} answered`;
 }
@@ -135,7 +167,7 @@ export function formatNote(note: Note): string {
   if (note.sequence === 0) return formatUndatedNote(note);
   const time = /^(\d{4}-\d\d-\d\d)T(\d\d:\d\d)/.exec(note.at);
   const start = `Note ${note.sequence}  ${time === null ? '' : `${time[1]} ${time[2]} UTC`}`;
-  if (note.kind !== 'reply') return `${start}  ${formatUndatedNote(note)}`;
+  if (note.kind !== 'reply' || note.text === '') return `${start}  ${formatUndatedNote(note)}`;
 
   const text = escapeInvisible(note.text);
   const shownText = text.includes('\n') ? `\n${text.replaceAll(/^(?=.)/gm, '    ')}` : ` ${text}`;

@@ -9,6 +9,7 @@
 import { entryKey, type EntryType, toUserAndMachine, type StoredEntry } from './entry';
 import { type EntryKind, getEntryKind, toEntryType } from './entry-kind';
 import { getRuleEntryId } from './rule-id';
+import type { EntryEvent } from './stage';
 
 /** What the user has read in a project that receives other entries than this one. */
 export interface ReadRange {
@@ -83,8 +84,7 @@ export interface News {
   readonly client: string;
   /** The entry's versions since then. A user who has read any of them has seen the news. */
   readonly ids: readonly string[];
-  /** Set if the news is that a proposal or a draft was accepted. */
-  readonly isAcceptance?: true;
+  readonly event: EntryEvent;
   /** Set if the entry has only been replaced, which the row of this successor says too. */
   readonly successor?: Pick<StoredEntry, 'origin' | 'id'>;
 }

@@ -4,10 +4,21 @@
  */
 
 import { DAY_MS, HOUR_MS, pluralize } from '../../base/units';
-import { getPersonName } from './entry';
+import { capitalize } from '../fields/labels';
+import { getPersonName, sanitizeName } from './entry';
 import { formatEntryName } from './entry-name';
 import { HELD_LABELS, HELD_TEXTS } from './held-files';
-import type { Abandonment, DraftEnd, Forgotten, LifecycleFields, RelatedEntry, Stage } from './stage';
+import type { News } from './read-mark';
+import {
+  type Abandonment,
+  type DraftEnd,
+  type EntryEvent,
+  type Forgotten,
+  getDraftStatusLabel,
+  type LifecycleFields,
+  type RelatedEntry,
+  type Stage,
+} from './stage';
 import { renderFencedEntry, toSafeName, toSingleLine, isRepositoryClient } from './untrusted-text';
 import { type Wording, WORDING } from './wording';
 
@@ -34,6 +45,10 @@ export const formatBranch = (branch: string): string =>
 /** Says where a draft was written. In a mirrored project, that may be no branch at all. */
 export const formatBranchSuffix = (branch: string, prefix = ' on'): string =>
   branch === '' ? '' : `${prefix} ${formatBranch(branch)}`;
+
+/** Says where a proposal is, if it isn't merged, such as `on the branch try-air`. */
+export const describeProposalBranch = ({ draft, dormant }: LifecycleFields): string | undefined =>
+  draft?.status === 'proposed' && dormant !== true ? `on ${formatBranch(draft.branch ?? '')}` : undefined;
 
 /** Tells the author of a draft when it will take effect. */
 export function formatDraftNote(branch: string): string {
@@ -80,6 +95,12 @@ function describeDraft({ stage, draft, proposed }: LifecycleFields, wording: Wor
   const end = formatDraftEnd(draft);
   if (end !== undefined && stage !== 'obsolete')
     return { label: end, text: `Draft ${source}, ${end}. ${wording.onlyIfMerged}` };
+  const statusLabel = stage === 'obsolete' ? undefined : getDraftStatusLabel({ draft });
+  if (statusLabel === 'proposed')
+    return { label: statusLabel, text: `Proposed ${source}. It doesn't apply until it is accepted and merged.` };
+  if (statusLabel !== undefined)
+    return { label: statusLabel, text: `${capitalize(draft.status ?? '')} ${source}, but not merged yet.` };
+
   if (proposed === undefined) {
     const label = stage === 'draft' ? 'draft' : 'shared as a draft';
     return stage === 'obsolete' ? undefined : { label, text: `Draft ${source}. ${wording.untilMerged}` };
@@ -110,6 +131,10 @@ export function getStageNotes(
   if (held !== undefined) notes.push({ label: HELD_LABELS[held], text: HELD_TEXTS[held] });
   const draftNote = held === 'unpublished' ? undefined : describeDraft(entry, wording);
   if (draftNote !== undefined) notes.push(draftNote);
+  if (entry.done_by !== undefined) {
+    const { user, project } = entry.done_by;
+    notes.push({ label: `done by ${user}`, text: `Done by ${user}, not ticked in ${toSafeName(project)} yet.` });
+  }
 
   if (successor) {
     const ending = entry.isSuccessorRetired ? wording.retiredSince : '';
@@ -133,6 +158,23 @@ export function getStageNotes(
   return notes;
 }
 
+/** Returns the word for an entry's news, unless its state already says as much, or the entry is simply new. */
+export function getNewsLabel(entry: LifecycleFields & { readonly news?: News | undefined }): EntryEvent | undefined {
+  const { stage, draft, news } = entry;
+  if (news === undefined || stage === 'obsolete' || draft !== undefined) return undefined;
+  if (stage !== 'current') return news.event === 'merged' ? news.event : undefined;
+  return ['accepted', 'merged', 'restored', 'reopened', 'updated'].includes(news.event) ? news.event : undefined;
+}
+
+/**
+ * Returns the line that gives a search result's outcome, which may change what the rest of its text says.
+ * @param excerpts what the result shows anyway
+ */
+export function formatOutcome({ outcome }: LifecycleFields, excerpts: readonly string[]): string | undefined {
+  const isShown = outcome === undefined || excerpts.some((excerpt) => excerpt.includes(outcome));
+  return isShown ? undefined : `Outcome: ${outcome}`;
+}
+
 export function formatTimeAgo(time: string, now: Date): string {
   const ageMs = now.getTime() - Date.parse(time);
   if (ageMs >= DAY_MS) return `${pluralize(Math.round(ageMs / DAY_MS), 'day')} ago`;
@@ -144,11 +186,22 @@ const MAX_AUTHORS_LENGTH = 60;
 /** Whether an entry is a decision record as it was written. Only those have a list of authors, which may be empty. */
 export const isDocument = ({ authors }: Pick<LifecycleFields, 'authors'>): boolean => authors !== undefined;
 
+/** Git and documents have `Ada Lovelace` where the hub has the user `ada` or `ada.lovelace`. */
+function isNameOf(fullName: string, user: string): boolean {
+  const words = sanitizeName(fullName, MAX_AUTHORS_LENGTH).split(/[._-]/);
+  return [words[0], words.join('')].includes(user.replaceAll(/[._-]/g, ''));
+}
+
 function listAuthors(entry: LifecycleFields): string[] {
   const { author, authors = [], imported } = entry;
-  if (authors.length > 0) return [toSingleLine(authors.join(', '), MAX_AUTHORS_LENGTH)];
+  const user = toName(author ?? '');
+  const credit = entry.by_agent ? `${user}'s agent` : user;
+  if (authors.length > 0) {
+    const names = authors.map((name) => (user !== '' && isNameOf(name, user) ? credit : name));
+    return [toSingleLine(names.join(', '), MAX_AUTHORS_LENGTH)];
+  }
   if (author === undefined || (isDocument(entry) && isRepositoryClient(author))) return [];
-  return [(imported === true && !isDocument(entry) ? 'imported by ' : '') + toName(author)];
+  return [(imported === true && !isDocument(entry) ? 'imported by ' : '') + credit];
 }
 
 /**

@@ -12,6 +12,22 @@ import { findFinishedState, getDeclaredStage } from './status';
 export const STAGES = ['draft', 'proposed', 'current', 'obsolete'] as const;
 export type Stage = (typeof STAGES)[number];
 
+/** What has happened to an entry, as `core/model/lifecycle/entry-event.ts` names it. */
+export type EntryEvent =
+  | DraftStatus
+  | 'shared'
+  | 'drafted'
+  | 'updated'
+  | 'merged'
+  | 'retired'
+  | 'replaced'
+  | 'restored'
+  | 'reopened';
+/** The changes of status that readers are told of while they are still on a branch. */
+export type DraftStatus = 'proposed' | 'accepted' | 'rejected' | 'done' | 'skipped';
+
+/** The `meta.tool` of a version that an AI agent has shared. */
+export const AGENT_TOOL = 'mcp';
 /** The `meta.tool` of a version that puts a draft into effect although it wasn't merged. */
 export const ACCEPT_TOOL = 'ctx-accept';
 /** The `meta.tool` of a version from `ctx share --merged`, which no person has looked at. */
@@ -49,6 +65,13 @@ export interface DraftEnd {
   readonly withdrawn?: { readonly client: string; readonly at: string } | undefined;
 }
 
+interface Draft extends DraftEnd {
+  readonly client: string;
+  readonly branch?: string | undefined;
+  readonly url?: string | undefined;
+  readonly status?: DraftStatus | undefined;
+}
+
 /** What Git shows about a draft that is unlikely to be merged. */
 export type Abandonment = 'branch_gone' | 'reverted';
 
@@ -64,6 +87,8 @@ export interface LifecycleFields {
   /** The people who wrote a record. Untrusted text. */
   readonly authors?: readonly string[] | undefined;
   readonly imported?: true | undefined;
+  /** Set if the author's AI agent has added it. */
+  readonly by_agent?: true | undefined;
   /** Who wrote the text in effect, unless that is the first version's text. */
   readonly edited?: { readonly client: string; readonly at: string } | undefined;
   /** Set if the newest version does nothing but put a draft into effect. */
@@ -71,9 +96,7 @@ export interface LifecycleFields {
   /**
    * Set if the newest version isn't in effect yet. It has no branch if it waits only for the successor that it names.
    */
-  readonly draft?:
-    | (DraftEnd & { readonly client: string; readonly branch?: string | undefined; readonly url?: string | undefined })
-    | undefined;
+  readonly draft?: Draft | undefined;
   /** The text of that version, if the entry has an earlier text in effect. In JSON, see `toReleasedText`. */
   readonly proposed?: VersionText | undefined;
   /** For an obsolete entry, the end of its chain of successors. */
@@ -87,8 +110,12 @@ export interface LifecycleFields {
    * it opens with. Untrusted text.
    */
   readonly doubt?: string | undefined;
-  /** The team's word for an obsolete record that never applied, such as `rejected`. */
+  /** The team's word for an obsolete entry that never applied, such as `rejected`. */
   readonly rejection?: string | undefined;
+  /** What the team has recorded when it accepted a proposal. One line of untrusted text. */
+  readonly outcome?: string | undefined;
+  /** For an open task, the user who has replied that it is done, and the project that has yet to tick it. */
+  readonly done_by?: { readonly user: string; readonly project: string } | undefined;
   /** The record whose text has retired this one, if this one doesn't say so itself. */
   readonly retired_by?: RelatedEntry | undefined;
   /** Set only where an entry is read in full. */
@@ -112,6 +139,10 @@ export type StagedEntry = Parameters<typeof getDeclaredStage>[0] &
 export const getStage = (entry: StagedEntry): Stage =>
   (entry.superseded_by === undefined ? entry.stage : undefined) ?? getDeclaredStage(entry);
 
+/** Whether an entry waits for a decision, on a branch or merged. A plain draft only waits for its merge. */
+export const isOpenProposal = ({ stage, draft, dormant }: LifecycleFields): boolean =>
+  dormant !== true && (stage === 'proposed' || (stage === 'draft' && draft?.status === 'proposed'));
+
 type LabeledStage = Pick<StagedEntry, 'superseded_by' | 'rejection' | 'archived'>;
 
 function nameStage(stage: Stage, entry: LabeledStage): string | undefined {
@@ -130,13 +161,20 @@ export const getStageLabel = (entry: Partial<StagedEntry>): string | undefined =
 export const getEndingVerb = (type: EntryType | undefined): string => (type === 'task' ? 'closed' : 'retired');
 
 /** What decides an entry's label. A row that already has its stage needs no text. */
-export interface StateFields extends Partial<StagedEntry> {
+export interface StateFields extends Partial<StagedEntry>, Pick<LifecycleFields, 'draft' | 'dormant'> {
   /** Anything but `undefined` means that the entry was replaced. */
   readonly successor?: unknown;
   readonly source?: string | undefined;
   /** How a task has ended, for a row that lacks its text. */
   readonly finished?: string | undefined;
 }
+
+const describeUnmerged = (status: DraftStatus): string =>
+  status === 'proposed' ? status : `${status}, not merged yet`;
+
+/** Returns the words for the status that a draft brings, such as `done, not merged yet`. */
+export const getDraftStatusLabel = ({ draft }: Pick<LifecycleFields, 'draft'>): string | undefined =>
+  draft?.status && describeUnmerged(draft.status);
 
 /**
  * Returns the word that people read for an entry's state on every surface, or nothing for an entry that applies. It reads
@@ -147,6 +185,7 @@ export function nameState(stage: Stage, entry: StateFields): string | undefined 
   const label = nameStage(stage, entry);
   // An ADR becomes a draft only when it is shared.
   if (label === 'draft' && source === 'record') return 'not shared';
+  if (label === 'draft' && entry.dormant !== true) return getDraftStatusLabel(entry) ?? label;
   if (label !== 'obsolete') return label;
   if (type === 'task' && finished !== undefined) return finished.toLowerCase();
   return successor === undefined ? 'retired' : 'replaced';

@@ -1,7 +1,7 @@
 /** Prepares untrusted text for users and agents by making invisible characters visible. Other text is unchanged. */
 
 import { getStaleNote } from '../fields/parse';
-import { removeEscapes, toVisibleText } from '../fields/plain';
+import { removeEscapes, removeLinks, toVisibleText } from '../fields/plain';
 import { toReadableText, parseRecordContent } from '../fields/record-content';
 import { getPersonName, type Flag, REPOSITORY_CLIENT_PREFIX, type StoredEntry, utf8Length } from './entry';
 import { type EntryKind, getKindInfo } from './entry-kind';
@@ -114,11 +114,12 @@ export function toSingleLine(text: string, maxLength = MAX_TITLE_LENGTH): string
 }
 
 /** Returns a title as one line that keeps its code spans and emphasis, but has `OFFER_CASE` for `OFFER\_CASE`. */
-export const toTitleLine = (title: string, maxLength?: number): string => toSingleLine(removeEscapes(title), maxLength);
+export const toTitleLine = (title: string, maxLength?: number): string =>
+  toSingleLine(removeEscapes(removeLinks(title)), maxLength);
 
 /** Strips Markdown formatting from a title, for lists that show plain text. */
 export const toPlainTitle = (title: string, maxLength?: number): string =>
-  toSingleLine(toVisibleText(title), maxLength);
+  toSingleLine(toVisibleText(removeLinks(title)), maxLength);
 
 export const isRepositoryClient = (client: string): boolean => client.startsWith(REPOSITORY_CLIENT_PREFIX);
 
@@ -127,6 +128,9 @@ export const formatAuthor = (client: string): string => (isRepositoryClient(clie
 
 /** Formats the name of a project or client, and replaces the characters that are invalid in it. */
 export const toSafeName = (name: string): string => formatAuthor(name.replaceAll(/[^a-z0-9._@-]/g, '-'));
+
+/** Returns the name that people know a client's user by: `ada` for `ada@laptop`, or `the repository`. */
+export const formatUser = (client: string): string => toSafeName(getPersonName(client));
 
 /** Formats an attribution line such as `Decision 12 · shop · ada@laptop · 2026-12-17`. */
 function formatAttribution(entry: UntrustedEntry): string {

@@ -14,13 +14,23 @@ const CODE_OR_ESCAPE = /(?<!`)(`{1,3})(?!`)(.{0,199}?[^`\n])\1(?!`)|\\\\|\\([!-/
 const EMPHASIS = /(?<![\w*/])(?<stars>\*{1,3})(?![\s*/])([^*\n]{0,400}[^\s*/])\k<stars>(?![\w*/])/;
 const MARKERS = new RegExp(`${CODE_OR_ESCAPE.source}|${EMPHASIS.source}`, 'g');
 
+const INLINE_LINK = /!?\[([^[\]]*)\]\([^()]*(?:\([^()]*\)[^()]*)?\)/;
+const LINK_OUTSIDE_CODE = new RegExp(`${CODE_OR_ESCAPE.source}|${INLINE_LINK.source}`, 'g');
+
+/** Replaces each link in a title with its words. */
+export function removeLinks(title: string): string {
+  if (!title.includes('](')) return title;
+  const start = title.slice(0, MAX_CONVERTED_CHARS);
+  return start.replaceAll(LINK_OUTSIDE_CODE, (match, _ticks, _code, _escaped, words?: string) => words || match);
+}
+
 /**
  * Comments, inline links, reference links, `<https://…>`, `_emphasis_` and `__strong text__`. Each pattern captures the
  * text to keep. Strikethrough stays, because the text would say the opposite without it.
  */
 const OTHER_MARKUP = [
   /<!--.*?(?:-->|$)()/,
-  /!?\[([^[\]]*)\]\([^()]*(?:\([^()]*\)[^()]*)?\)/,
+  INLINE_LINK,
   /(?<![\w\]`])!?\[([^[\]]+)\]\[[^[\]]*\]/,
   /<(https?:[^<>\s]+)>/,
   /(?<![\w/.*-])_([^_\s](?:[^_]*[^_\s])?)_(?![\w*])/,

@@ -28,7 +28,6 @@ const OTHER_RECORD = String.raw`(?:\[?\b(?:adr|rfc)[- #]?\d|\[[^[\]\n]{1,200}\]\
 
 const getPatterns = lazy(() => ({
   word: new RegExp(`${RETIRED}|(?:super[sc]edes|replaces) this`, 'i'),
-  rejection: new RegExp(`^(?:${REJECTED})`, 'i'),
   /** Matches a line such as "Superseded by ADR 12". */
   successorLine: new RegExp(
     String.raw`^[^a-z\n]{0,9}(?:${SELF}[a-z ]{1,20})?${REPLACED}[-_ ]by(?:\W{1,9}\S{0,9} ?\d|[ :*_]{1,9}\[[^[\]\n]{1,200}\]\()`,
@@ -138,11 +137,11 @@ export function findRetiringSentence({ document }: RecordContent): string | unde
 export const statesRetirement = (record: RecordContent): boolean =>
   findRetiringSentence(record) !== undefined || getPatterns().successorLine.test(record.document);
 
+const REJECTION = new RegExp(`^(?:${REJECTED})`, 'i');
+
 /** Returns the team's word for a proposal that was turned down, such as `rejected`. */
-export const findRejection = ({ fields }: RecordContent): string | undefined =>
-  getPatterns()
-    .rejection.exec(fields.get('Status') ?? '')?.[0]
-    .toLowerCase();
+export const findRejection = (content: string): string | undefined =>
+  REJECTION.exec(getField(content, 'status') ?? '')?.[0].toLowerCase();
 
 /** Matches a clause that is a status, unlike "Deferred jobs are out of scope". */
 const getPostponement = lazy(

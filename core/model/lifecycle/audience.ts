@@ -3,19 +3,24 @@
  * terminal, the editor, the web UI and chats only supply the facts.
  */
 
-import { asksMentionedUsers, isResent } from '../entry/backlog';
+import { asksMentionedUsers, isBacklog, isResent } from '../entry/backlog';
 import { getOldestMentionTime } from '../entry/done-mentions';
 import { entryKey, getPersonName } from '../entry/entry';
 import { findQuestion, listQuestionWords } from '../entry/mention-questions';
 import { isBefore, isNoteBy, type Note, type Place } from '../entry/notes';
 import { advance, type ConversationPositions, covers, type PositionList, type Progress } from '../entry/positions';
+import type { EntryEvent } from '../entry/stage';
+import { getDeclaredStage } from '../entry/status';
 import { isRepositoryClient } from '../entry/untrusted-text';
-import type { Lifecycle, Version } from './lifecycle';
+import { findEvent, findResultVersion, listDecidingVersions } from './entry-event';
+import { findIntroducingVersion, type Lifecycle, type Version } from './lifecycle';
 
 /** Its place is that of the version or note that brought it. */
 export interface Mention extends Place {
   /** The name after its `@`. */
   readonly name: string;
+  /** Set if that is a project's name, or `everyone`. Such a mention tells the user, and doesn't wait for an answer. */
+  readonly isTeam?: true | undefined;
   /** Who wrote it. */
   readonly client: string;
   /** The reply, flag or answer that has it. Absent if it is in the entry's text. */
@@ -41,11 +46,26 @@ export interface Involvement {
 
 export type WrittenNote = Place & Pick<Note, 'kind' | 'client'>;
 
+/** The teams' names that mention a user. A text from before `since` mentions no team. */
+interface TeamNames {
+  readonly names: readonly string[];
+  readonly since: string;
+}
+
+/** How a proposal was decided. Its place is that of the version which says so. */
+export interface ProposalResult extends Place {
+  readonly result: EntryEvent;
+  readonly client: string;
+  /** The entry's versions since then. A user who has read any of them knows the result. */
+  readonly versionIds: readonly string[];
+}
+
 /** The user whose "For you" it is. */
 export interface Recipient {
   readonly client: string;
   /** The names that mention the user. */
   readonly names: readonly string[];
+  readonly teams?: TeamNames | undefined;
   readonly positions: readonly ConversationPositions[];
   /**
    * All of the user's projects on this machine. They share a read mark, so a feed that left out another one's replies
@@ -71,7 +91,9 @@ export function isReplyFor(
 ): boolean {
   if (isNoteBy(reply, reader.client)) return false;
   // An entry from a mirror or a CI job has no user as its author, so it belongs to all of its project's users.
-  if (isRepositoryClient(involvement.author ?? '') && reader.projects.includes(involvement.origin)) return true;
+  // So does a task that was done elsewhere, because any of them can tick it.
+  const isForProject = isRepositoryClient(involvement.author ?? '') || reply.stance === 'done';
+  if (isForProject && reader.projects.includes(involvement.origin)) return true;
   return listInvolvedUsers(reply, involvement).has(getPersonName(reader.client));
 }
 
@@ -127,6 +149,28 @@ export function findTextMention(
     versionIds: repeats.map(({ id }) => id),
     ...(isResent(first) && { isInResentText: true }),
     ...(text === proposal && { proposedContent: text.content }),
+  };
+}
+
+/** Returns the position in the log before which mentions no longer ask, because they were about a proposal that is decided. */
+export function findDecisionSequence({ versions, shown, fields }: Lifecycle): number {
+  const [deciding] = listDecidingVersions(versions);
+  if (deciding !== undefined) return deciding.sequence;
+  // Another entry can take a proposal's place without a new version of it.
+  return fields.stage === 'obsolete' && getDeclaredStage(shown) === 'proposed' ? shown.sequence + 1 : 0;
+}
+
+/** @returns undefined if the entry wasn't a proposal, still is one, or its result is no news */
+export function findProposalResult({ versions, fields }: Lifecycle): ProposalResult | undefined {
+  const version = fields.dormant === true ? undefined : findResultVersion(versions);
+  if (version?.received_at === undefined || isBacklog(version) || isResent(version)) return undefined;
+  const introducing = findIntroducingVersion(versions, version);
+  return {
+    sequence: version.sequence,
+    at: version.received_at,
+    result: findEvent(versions, version, introducing),
+    client: introducing.client ?? '',
+    versionIds: versions.filter(({ sequence }) => sequence >= version.sequence).map(({ id }) => id),
   };
 }
 
@@ -208,7 +252,7 @@ export function applyPositions<Items extends ForYouItems>(items: Items, position
   const find = (entry: ConversationEntry): Progress => positions.find([getConversationKey(entry)]);
   const mentioned = items.mentioned.map((item) => {
     const { read, done } = find(item.entry);
-    const open = item.mentions.filter((mention) => !isDoneWith(mention, done));
+    const open = item.mentions.filter((mention) => !isDoneWith(mention, mention.isTeam ? read : done));
     return {
       ...item,
       mentions: open.map((mention) => (covers(read, mention) ? { ...mention, isRead: true } : mention)),

@@ -29,7 +29,14 @@ import { findBranchUrl } from '../entry/file-via';
 import { parseMirrorMeta, isReread } from '../entry/mirror-meta';
 import type { News } from '../entry/read-mark';
 import { findMirroredRecord } from '../entry/record-source';
-import { ACCEPT_TOOL, type LifecycleFields, type RelatedEntry, type Stage, type DraftEnd } from '../entry/stage';
+import {
+  ACCEPT_TOOL,
+  AGENT_TOOL,
+  type DraftEnd,
+  type LifecycleFields,
+  type RelatedEntry,
+  type Stage,
+} from '../entry/stage';
 import { getDeclaredStage } from '../entry/status';
 import { REPLACES_MARKER } from '../fields/markers';
 import { parseRecordContent } from '../fields/record-content';
@@ -37,6 +44,7 @@ import type { DeclaredStage } from '../fields/status';
 import { decideStage, type StageFacts } from './decide-stage';
 import { dropDemoted, isDemotion } from './demotion';
 import { endsDraft, findDraftEnds, isWithdrawal } from './draft-ends';
+import { findDraftStatus, findEvent } from './entry-event';
 import { isImported } from './imports';
 import { findNews } from './news';
 import { findReplacedReferences, findSuccessorReference } from './references';
@@ -192,6 +200,7 @@ function describeAuthorship(versions: Versions, shown: Version): LifecycleFields
     ...(number !== undefined && { number, first_id: (versions[0].first && versions[0].supersedes) ?? versions[0].id }),
     ...(author !== undefined && { author }),
     ...(author !== undefined && isImported(first) && { imported: true }),
+    ...(hasFirstVersion && first.meta?.tool === AGENT_TOOL && { by_agent: true }),
     ...(isEdit && client !== undefined && at !== undefined && { edited: { client, at } }),
     ...(isMerge(versions, newest) && newest.meta?.tool !== ACCEPT_TOOL && { merged: true }),
   };
@@ -235,9 +244,18 @@ export function listOpenDrafts([first, ...later]: Versions): readonly Version[] 
  * Describes the newest version, if it isn't in effect yet.
  * @param isMoot whether a retirement would change nothing, so that it isn't announced as a draft
  */
-function describePending(newest: Version, shown: Version, isMoot: boolean, end: DraftEnd | undefined): LifecycleFields {
+function describePending(
+  versions: Versions,
+  live: Version,
+  shown: Version,
+  isMoot: boolean,
+  end: DraftEnd | undefined,
+): LifecycleFields {
+  const newest = creditAuthor(versions, live);
   const { client = '', content, meta } = newest;
-  const draft = { client, ...(meta?.draft !== undefined && { branch: meta.draft, url: findBranchUrl(meta) }), ...end };
+  const status = isDraft(live) ? findDraftStatus(versions, live) : undefined;
+  const place = meta?.draft !== undefined && { branch: meta.draft, url: findBranchUrl(meta) };
+  const draft = { client, ...place, ...(status && { status }), ...end };
   if (newest.sequence === shown.sequence && newest.id === shown.id) return isDraft(newest) ? { draft } : {};
   if (hasDraftText(shown, newest)) return {};
 
@@ -299,7 +317,8 @@ export class Lifecycles {
     const successor = this.findNamedSuccessor(newest);
     const isAbandoned = successor !== undefined && isRetired(getNewest(successor)) && !wasEverInEffect(successor);
     const pending = describePending(
-      creditAuthor(versions, newest),
+      versions,
+      newest,
       shown,
       stage === 'obsolete' || isAbandoned,
       draftEnds.get(newest),
@@ -323,7 +342,14 @@ export class Lifecycles {
     const claim = stage === 'obsolete' ? this.findClaim(versions) : undefined;
     const findSharer = (version: VersionName): string | undefined =>
       findResponsibleClient((version === claim ? this.source.findVersions(claim) : versions) ?? [], version);
-    const newsFacts = { versions, shown, pending: isPending ? newest : undefined, claim, findSharer };
+    const newsFacts = {
+      versions,
+      shown,
+      pending: isPending ? newest : undefined,
+      claim,
+      findSharer,
+      findEvent: (version: Version) => findEvent(versions, version, findIntroducingVersion(versions, version)),
+    };
     return { fields, stageFacts, shown, versions, replacements, news: isDormant ? undefined : findNews(newsFacts) };
   });
 

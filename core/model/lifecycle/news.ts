@@ -6,8 +6,7 @@
 import { isBacklog, isRepeat } from '../entry/backlog';
 import type { StoredEntry } from '../entry/entry';
 import type { News } from '../entry/read-mark';
-import { ACCEPT_TOOL } from '../entry/stage';
-import { getDeclaredStage } from '../entry/status';
+import type { EntryEvent } from '../entry/stage';
 import type { DeclaredStage } from '../fields/status';
 import { findSuccessorReference } from './references';
 
@@ -27,6 +26,8 @@ interface NewsFacts {
   readonly claim: Version | undefined;
   /** Says whose work a version is, which isn't always the client that sent it. */
   readonly findSharer: (version: Version) => string | undefined;
+  /** Names what one of the entry's own versions has brought. */
+  readonly findEvent: (version: Version) => EntryEvent;
 }
 
 const isNewsVersion = (version: Version | undefined): version is Version =>
@@ -50,14 +51,6 @@ function startsRetirement(versions: Versions, { content, sequence }: Version): b
   return successor !== undefined && findSuccessorReference(previous?.content ?? '')?.id !== successor.id;
 }
 
-/** Whether a version makes current what readers had as a proposal, or as a draft that wasn't merged. */
-function isAcceptance(versions: Versions, version: Version): boolean {
-  if (versions.length === 1 || version.meta?.draft !== undefined) return false;
-  const previous = versions.findLast(({ sequence, meta }) => sequence < version.sequence && meta?.draft === undefined);
-  const wasProposed = previous !== undefined && getDeclaredStage(previous) === 'proposed';
-  return (wasProposed || version.meta?.tool === ACCEPT_TOOL) && getDeclaredStage(version) === 'current';
-}
-
 /**
  * Finds the last thing that has happened to an entry: one of its own versions, or a later claim to replace it.
  * @returns undefined if nothing has happened to the entry since it was imported
@@ -72,11 +65,9 @@ export function findNews(facts: NewsFacts): News | undefined {
     at: version.received_at ?? '',
     client: findSharer(version) ?? '',
     ids,
+    event: version === claim ? 'replaced' : facts.findEvent(version),
   });
-  if (!isNewsVersion(claim)) {
-    if (newsVersion === undefined) return undefined;
-    return isAcceptance(versions, newsVersion) ? { ...toNews(newsVersion), isAcceptance: true } : toNews(newsVersion);
-  }
+  if (!isNewsVersion(claim)) return newsVersion && toNews(newsVersion);
 
   const successor = { origin: claim.origin, id: claim.id };
   if (claim.sequence > start) return { ...toNews(claim), successor };

@@ -34,12 +34,19 @@ export const wasNeverRecord = (content: string): boolean => hasStatus(content, N
 export const buildConfirmedFields = (today: string): MetadataFields => ({ confirmed: today, 'not confirmed': '' });
 
 /**
- * Builds the fields that mark an entry as obsolete.
+ * Builds the fields that mark an entry as obsolete. A proposal never applied, so it is rejected instead of retired.
+ * @param content its text so far
  * @param replacement the entry that replaces it
  */
-export function buildRetiredFields(today: string, reason = '', replacement?: EntryReference): MetadataFields {
+export function buildRetiredFields(
+  content: string,
+  today: string,
+  reason = '',
+  replacement?: EntryReference,
+): MetadataFields {
   const reasonSuffix = reason.trim() === '' ? '' : `: ${reason.trim().replaceAll(/\s+/g, ' ')}`;
-  const verdict = replacement === undefined ? 'Retired' : formatSupersededStatus(replacement);
+  const ending = parseEntryText(content).getStage() === 'proposed' ? 'Rejected' : 'Retired';
+  const verdict = replacement === undefined ? ending : formatSupersededStatus(replacement);
   return { status: `${verdict} on ${today}${reasonSuffix}`, 'not confirmed': '' };
 }
 

@@ -2,13 +2,14 @@
 
 import { lazy } from '../../base/lazy';
 import { type EntryType, getPersonName } from '../entry/entry';
-import { ACCEPT_TOOL, getEndingVerb, type RelatedEntry } from '../entry/stage';
+import { ACCEPT_TOOL, type EntryEvent, getEndingVerb, type RelatedEntry } from '../entry/stage';
 import { formatBranchSuffix } from '../entry/stage-notes';
 import { getDeclaredStage } from '../entry/status';
 import { isRepositoryClient, toSafeName } from '../entry/untrusted-text';
 import { type Wording, WORDING } from '../entry/wording';
 import { parseRecordContent, renderRecordFields, toReadableText } from '../fields/record-content';
 import { isWithdrawal } from './draft-ends';
+import { getEntryState, nameEvent } from './entry-event';
 import { findIntroducingVersion, isDraft, isMerge, type Lifecycle, type Lifecycles, type Version } from './lifecycle';
 import { findSuccessorReference } from './references';
 
@@ -31,6 +32,8 @@ export interface VersionChange {
   readonly client: string;
   readonly received_at: string;
   readonly change: Change;
+  /** What the version has done to the status, which `change` tells less exactly. */
+  readonly event?: EntryEvent | undefined;
   /** Set if the change is `retired`, and the entry has a successor. */
   readonly replaced?: true | undefined;
   /** Set for a draft. */
@@ -76,12 +79,20 @@ function compareLines(base: string, content: string): Pick<VersionChange, 'remov
   return { removed: listExtraLines(before, after), added: listExtraLines(after, before) };
 }
 
+/** The released values of `change`, for the events that change an entry's declared stage. */
+const CHANGES: Readonly<Partial<Record<EntryEvent, Change>>> = {
+  proposed: 'proposed',
+  accepted: 'accepted',
+  restored: 'restored',
+  reopened: 'restored',
+};
+
+const findStatusEvent = (version: Version, base: Version | undefined): EntryEvent =>
+  nameEvent(base && getEntryState(base), getEntryState(version));
+
 function classifyEdit(version: Version, base: Version): Change {
-  const status = getDeclaredStage(version);
-  const baseStatus = getDeclaredStage(base);
-  if (status === baseStatus) return 'edited';
-  if (status !== 'current') return status === 'obsolete' ? 'retired' : 'proposed';
-  return baseStatus === 'obsolete' ? 'restored' : 'accepted';
+  if (getDeclaredStage(version) === getDeclaredStage(base)) return 'edited';
+  return CHANGES[findStatusEvent(version, base)] ?? 'retired';
 }
 
 /**
@@ -131,7 +142,9 @@ function listChanges({ versions, shown, fields }: Lifecycle): VersionChange[] {
       const isSharedRecord = !isRepositoryClient(client) && parseRecordContent(content) !== undefined;
       const firstChange = fields.imported === true && !isSharedRecord ? 'imported' : 'shared';
       const change = version.supersedes === undefined ? firstChange : 'edited';
-      return { ...header, change, removed: [], added: splitLines(toWrittenText(content)) };
+      const isProposal = change === 'shared' && findStatusEvent(version, base) === 'proposed';
+      const added = splitLines(toWrittenText(content));
+      return { ...header, change, ...(isProposal && { event: 'proposed' }), removed: [], added };
     }
 
     if (!isDraft(version) && findIntroducingVersion(versions, version) !== version) {
@@ -145,6 +158,7 @@ function listChanges({ versions, shown, fields }: Lifecycle): VersionChange[] {
     return {
       ...header,
       change,
+      ...(change !== 'edited' && { event: findStatusEvent(version, base) }),
       replaced: change === 'retired' && successor !== undefined ? true : undefined,
       get removed() {
         return getLines().removed;
@@ -167,23 +181,24 @@ export function buildVersionHistory(lifecycles: Lifecycles, lifecycle: Lifecycle
   };
 }
 
-function describeAction(change: Change, type: EntryType, wording: Wording, isReplaced = false): string {
+type DescribedChange = Pick<VersionChange, 'client' | 'change' | 'event' | 'branch' | 'replaced'>;
+
+function describeAction({ change, event, replaced }: DescribedChange, type: EntryType, wording: Wording): string {
   if (change === 'repeated') return `went back to ${wording.currentText}`;
-  if (isReplaced && type !== 'task') return wording.replacementVerb;
+  if (replaced === true && type !== 'task') return wording.replacementVerb;
+  // "Ada done" isn't a sentence, and a pipe keeps the released words.
+  if (event !== undefined && event !== 'done' && wording === WORDING) return event;
   return change === 'retired' ? getEndingVerb(type) : change;
 }
 
 /** Says who did what, such as `bob edited, as a draft on the branch try-air`. */
-export function describeVersionChange(
-  { client, change, branch, replaced }: Pick<VersionChange, 'client' | 'change' | 'branch' | 'replaced'>,
-  type: EntryType,
-  wording = WORDING,
-): string {
+export function describeVersionChange(version: DescribedChange, type: EntryType, wording = WORDING): string {
+  const { client, change, branch } = version;
   // Whichever clone first sees a merge reports it, so its user is of no interest.
   if (change === 'merged') return change;
   if (change === 'repeated' && isRepositoryClient(client)) return 'published by the repository, unchanged';
   const name = toSafeName(getPersonName(client));
   if (change === 'withdrawn') return `${name} withdrew the draft${formatBranchSuffix(branch ?? '')}`;
   const draftSuffix = branch === undefined ? '' : `, as a draft${formatBranchSuffix(branch)}`;
-  return `${name} ${describeAction(change, type, wording, replaced)}${draftSuffix}`;
+  return `${name} ${describeAction(version, type, wording)}${draftSuffix}`;
 }

@@ -2,7 +2,7 @@
 
 import { removeColorCodes } from '../../base/color-codes';
 import { HubError } from '../../base/errors';
-import { checkContent, normalizeContent } from '../entry/entry';
+import { checkContent, normalizeContent, type Stance } from '../entry/entry';
 import { describeLongReply } from '../entry/notes';
 import { findSecret } from './secret-scanner';
 
@@ -10,10 +10,11 @@ import { findSecret } from './secret-scanner';
  * @returns the text as it is stored
  * @throws HubError `invalid` or `secret_found`
  */
-export function parseReplyText(input: string): string {
+export function parseReplyText(input: string, stance?: Stance): string {
   const content = normalizeContent(removeColorCodes(input));
   // The first of several lines keeps its indentation, which may be that of code.
   const text = content.includes('\n') ? content : content.trim();
+  if (text === '' && stance !== undefined) return stance;
   if (text === '') throw new HubError('invalid', 'The reply is empty. Nothing was sent.');
   const excess = describeLongReply(text);
   if (excess !== undefined)

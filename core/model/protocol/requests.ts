@@ -10,7 +10,7 @@ import {
   MAX_SUBSCRIBED_PROJECTS,
   MAX_SYNC_IDS,
 } from '../../base/limits';
-import { ENTRY_TYPES, isEntryId, isTimestamp, FLAG_KINDS, MARK_KINDS, type META_KEYS } from '../entry/entry';
+import { ENTRY_TYPES, isEntryId, isTimestamp, FLAG_KINDS, MARK_KINDS, type META_KEYS, STANCES } from '../entry/entry';
 import { isNoteId } from '../entry/note-id';
 import { nameCheckSchema, repositoryIdentitySchema } from './repository-identity';
 import { linkSchema } from './repository-link';
@@ -84,7 +84,14 @@ export const stampedMarkSchema = z.object({
       ids: z.array(z.string()).max(MAX_MARK_IDS),
       notes: z.array(erasedNoteSchema).min(1).max(MAX_MARK_IDS).exactOptional(),
       restates: z.object({ sequence: z.int().min(1), at: z.string() }).exactOptional(),
-      reply: z.object({ to: z.string(), format: z.string().exactOptional() }).exactOptional(),
+      reply: z
+        .object({
+          to: z.string(),
+          format: z.string().exactOptional(),
+          stance: z.string().exactOptional(),
+          outdates: z.string().exactOptional(),
+        })
+        .exactOptional(),
       awaited: z.array(z.string()).min(1).max(MAX_MARK_IDS).exactOptional(),
       parents: z.array(z.string()).max(MAX_MARK_IDS).exactOptional(),
       person: z.string().exactOptional(),
@@ -185,6 +192,7 @@ const requestSchemas = [
     to: z.strictObject({ origin: z.string(), type: z.enum(ENTRY_TYPES), id: z.string() }),
     text: z.string().max(MAX_REPLY_LENGTH),
     format: z.literal('markdown').optional(),
+    stance: z.enum(STANCES).optional(),
     note_id: noteIdSchema,
   }),
   /** Asks what has become of some of the user's notes. */

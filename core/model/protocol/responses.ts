@@ -99,10 +99,17 @@ const hubLimitsSchema = z.object({
 });
 export type HubLimits = DeepReadonly<z.infer<typeof hubLimitsSchema>>;
 
+const readLimitsSchema = () =>
+  z.object({ types: z.array(z.enum(ENTRY_TYPES)).optional(), origins: z.array(z.string()).optional() });
+
 /** The names that mention a user, and the mentions that the user is done with. */
 const mentionStateSchema = () =>
   z.object({
     names: z.array(z.string()),
+    /** The teams' names that mention the user too, in texts that the hub has received since a time. */
+    teams: z.object({ names: z.array(z.string()), since: z.string() }).optional(),
+    /** Changes with the response to `user_names`. Absent for a user who can't ask for that. */
+    users_digest: z.string().optional(),
     /** Always empty. */
     done: doneMentionsSchema(),
     positions_digest: z.string().optional(),
@@ -504,7 +511,9 @@ const responseSchemas = {
     z.object({
       ...envelopeFields('user_names'),
       names: z.array(z.string()),
+      teams: z.array(z.string()).optional(),
       without_access: z.array(z.string()).optional(),
+      limits: z.array(z.object({ name: z.string(), reads: z.array(readLimitsSchema()) })).optional(),
     }),
   mentions_done: () => z.object(envelopeFields('mentions_done')),
   positions: () => z.object({ ...envelopeFields('positions'), positions: positionsSchema() }),

@@ -1,6 +1,7 @@
 /** Request and response types for the web UI's API (docs/reference/protocol/wire.md#web-ui). */
 
 import type { MentionId } from '../entry/done-mentions';
+import type { Stance } from '../entry/entry';
 import type { EntryKind } from '../entry/entry-kind';
 import type { EntryType } from '../entry/entry-types';
 import type { HeldState } from '../entry/held-files';
@@ -8,6 +9,7 @@ import type { Position } from '../entry/positions';
 import type { Correction } from '../entry/search-corrections';
 import type { LifecycleFields, RelatedEntry, Stage } from '../entry/stage';
 import type { Standing } from '../entry/standing';
+import type { Tally } from '../entry/tally';
 import type { GuideFacts } from './guide-search';
 import type { ImagePage, ListedImage } from './images';
 import type { MirrorInfo } from './mirror';
@@ -53,6 +55,8 @@ export interface EntryRow extends Omit<EntryLink, 'title'> {
   readonly news_at?: string | undefined;
   /** The sequence number of the version that brought that news. */
   readonly news_sequence?: number | undefined;
+  /** The word for that news, such as `accepted`, unless `state` says as much or the entry is new. */
+  readonly news_label?: string | undefined;
   /** Why the entry was retired, or is about to be. */
   readonly reason?: string | undefined;
   readonly reply_count?: number | undefined;
@@ -81,7 +85,10 @@ export interface EntryLink {
   readonly kind: EntryKind;
   /** Absent in a reference from another entry. */
   readonly stage?: Stage | undefined;
-  /** The team's word for an obsolete record that never applied, such as `rejected`. */
+  /** The words for its stage, such as `proposed` for a proposal on a branch. Absent if it is current. */
+  readonly state?: string | undefined;
+  readonly tally?: Tally | undefined;
+  /** The team's word for an obsolete entry that never applied, such as `rejected`. */
   readonly rejection?: string | undefined;
   /** Set if another entry has taken its place. Absent in a reference from another entry. */
   readonly replaced?: true | undefined;
@@ -151,7 +158,7 @@ interface EntryHistory {
 }
 
 /** An entry in a compact list. */
-export interface ChainRow extends Pick<EntryLink, 'sequence' | 'title' | 'label' | 'rejection'> {
+export interface ChainRow extends Pick<EntryLink, 'sequence' | 'title' | 'label' | 'state' | 'rejection'> {
   readonly number: number;
   readonly stage: Stage;
   /** `YYYY-MM-DD` */
@@ -251,6 +258,7 @@ interface NoteRow {
   readonly text: string;
   /** Absent for plain text. */
   readonly format?: 'markdown' | undefined;
+  readonly stance?: Stance | undefined;
   readonly open: boolean;
 }
 
@@ -374,8 +382,10 @@ export const PROJECT_WEEKS = 26;
 /** An entry in one of the overview's lists. */
 export interface OverviewRow extends EntryLink, Pick<EntryRow, 'news_at'> {
   readonly origin: string;
-  /** What the entry replaced, or why it needs review. */
+  /** What the entry replaced, why it needs review, or a proposal's branch. */
   readonly note?: string | undefined;
+  /** Set for a proposal without any activity for 90 days. */
+  readonly quiet?: true;
 }
 
 export interface Overview {
@@ -390,7 +400,7 @@ export interface Overview {
     readonly counts: readonly number[];
     readonly kinds: readonly number[];
   }[];
-  /** The newest proposals and drafts of decisions, except those of archived projects. */
+  /** The open proposals, except those of archived projects. The newest activity comes first. */
   readonly proposals: readonly OverviewRow[];
   readonly more_proposals: boolean;
   /** The most recent decisions and conventions that are still current. */
@@ -447,6 +457,8 @@ export interface ForYouRow {
 export interface ForYouList {
   /** Newest first. */
   readonly rows: readonly ForYouRow[];
+  /** The open tasks that mention the user, newest first. */
+  readonly tasks: readonly OverviewRow[];
   readonly more: boolean;
   readonly incomplete: boolean;
 }

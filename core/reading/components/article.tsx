@@ -106,6 +106,7 @@ export function Article({ page, host, children }: RenderableProps<ArticleProps>)
       {page.notices.map((notice, index) => (
         <Notice key={index} node={notice} />
       ))}
+      {conversation?.tally && <p class="tally">{conversation.tally}</p>}
       {lead && <p class="lead">{lead}</p>}
       {actions.length === 0 ? null : (
         <p class="entry-actions">

@@ -4,7 +4,7 @@ import type { JSX, RenderableProps } from 'preact';
 import { pluralize } from '../../base/units';
 import type { ConversationData, RemarkData } from '../page/page-data';
 import { Printed } from './printed';
-import { focusReplyBox, ReplyBox, type ReplyHost } from './reply-box';
+import { chooseStance, focusReplyBox, ReplyBox, type ReplyHost, STANCE_TITLES } from './reply-box';
 
 export interface ConversationHost extends ReplyHost {
   readonly showAll: () => void;
@@ -36,6 +36,15 @@ export const QuestionButtons = ({ conversation, host }: ConversationProps): JSX.
         Reply…
       </button>
     )}
+    {conversation.noReplyReason === undefined &&
+      // "Mark as Done" would be taken for the next button, which closes only the question.
+      conversation.stances
+        .filter((stance) => stance === 'agree' || stance === 'object')
+        .map((stance) => (
+          <button key={stance} type="button" class="secondary" onClick={() => chooseStance(stance)}>
+            {STANCE_TITLES[stance]}
+          </button>
+        ))}
     <button type="button" class="secondary" onClick={host.markDone}>
       {host.canUndoDone === true ? 'Undo Done' : nameDone(conversation)}
     </button>
@@ -96,7 +105,7 @@ export function Conversation({ conversation, host }: ConversationProps): JSX.Ele
         </Remark>
       ))}
       {noReplyReason === undefined ? (
-        <ReplyBox key={key} host={host} />
+        <ReplyBox key={key} host={host} stances={conversation.stances} />
       ) : (
         <p class="muted">
           <Printed node={noReplyReason} />

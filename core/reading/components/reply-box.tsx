@@ -3,6 +3,7 @@
 import type { JSX } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { getErrorMessage } from '../../base/errors';
+import type { Stance } from '../../model/entry/entry';
 import { isInCodeBlock } from '../../model/entry/mention-typing';
 import { describeLongReply } from '../../model/entry/notes';
 import { insertText, useMentionList } from './mention-list';
@@ -15,8 +16,15 @@ export interface ReplyHost {
    * @returns what to tell the user, such as whom the reply mentions
    * @throws Error with a message for the user, if the hub doesn't have the reply
    */
-  readonly send: (text: string) => Promise<string | undefined>;
+  readonly send: (text: string, stance?: Stance) => Promise<string | undefined>;
 }
+
+export const STANCE_TITLES: Readonly<Record<Stance, string>> = {
+  agree: 'Agree',
+  object: 'Object…',
+  done: 'Mark as Done',
+  reopen: 'Reopen',
+};
 
 const SEND_KEY = /Mac|iPhone|iPad/.test(navigator.userAgent) ? '⌘Enter' : 'Ctrl+Enter';
 
@@ -30,6 +38,13 @@ const scrollToBox = (): void => document.querySelector('.reply-box')?.scrollInto
 export function focusReplyBox(): void {
   findReplyBox()?.focus({ preventScroll: true });
   scrollToBox();
+}
+
+/** Presses one of the box's buttons from elsewhere. It never sends a text that the user may not have in view. */
+export function chooseStance(stance: Stance): void {
+  if (stance !== 'object' && hasDraft()) return focusReplyBox();
+  scrollToBox();
+  document.querySelector<HTMLElement>(`.reply-box [data-stance="${stance}"]`)?.click();
 }
 
 /** Keeps the box on the screen while it has the focus, when a reply arrives above it or a message below it. */
@@ -74,7 +89,15 @@ function outdent(input: HTMLTextAreaElement): void {
   input.setSelectionRange(start === end ? newEnd : lineStart, newEnd);
 }
 
-export function ReplyBox({ host }: { readonly host: ReplyHost }): JSX.Element {
+interface ReplyBoxProps {
+  readonly host: ReplyHost;
+  readonly stances: readonly Stance[];
+}
+
+export function ReplyBox({ host, stances }: ReplyBoxProps): JSX.Element {
+  const [wantsToObject, setWantsToObject] = useState(false);
+  // The proposal may be decided while the user writes.
+  const isObjecting = wantsToObject && stances.includes('object');
   const [isSending, setSending] = useState(false);
   const [problem, setProblem] = useState('');
   const [notice, setNotice] = useState<string | undefined>(undefined);
@@ -97,16 +120,20 @@ export function ReplyBox({ host }: { readonly host: ReplyHost }): JSX.Element {
 
   useStayInView([host, problem, notice]);
 
-  async function send(input: HTMLTextAreaElement | null): Promise<void> {
+  async function send(
+    input: HTMLTextAreaElement | null,
+    stance: Stance | undefined = isObjecting ? 'object' : undefined,
+  ): Promise<void> {
     const text = input?.value ?? '';
     const lengthProblem = describeLongReply(text.trim());
-    if (input === null || isSending || text.trim() === '') return;
+    if (input === null || isSending || (text.trim() === '' && stance === undefined)) return;
     setProblem(lengthProblem ?? '');
     if (lengthProblem !== undefined) return;
 
     setSending(true);
     try {
-      setNotice(await host.send(text));
+      setNotice(await host.send(text, stance));
+      setWantsToObject(false);
       // Keep what the user has typed since.
       if (input.value.startsWith(text)) input.setRangeText('', 0, text.length);
       host.saveDraft(input.value);
@@ -154,11 +181,34 @@ export function ReplyBox({ host }: { readonly host: ReplyHost }): JSX.Element {
     void send(findReplyBox());
   };
 
+  function setObjecting(isOn: boolean): void {
+    setWantsToObject(isOn);
+    focusReplyBox();
+  }
+
+  const stanceButtons = stances.map((stance) => (
+    <button
+      key={stance}
+      type="button"
+      class="secondary"
+      data-stance={stance}
+      onClick={() => (stance === 'object' ? setObjecting(true) : void send(findReplyBox(), stance))}
+    >
+      {STANCE_TITLES[stance]}
+    </button>
+  ));
+  const cancelButton = (
+    <button type="button" class="secondary" onClick={() => setObjecting(false)}>
+      Cancel
+    </button>
+  );
+  const sendTitle = isObjecting ? 'Send Objection' : 'Reply';
+
   return (
     <div class="reply-box">
       <textarea
-        aria-label="Your reply"
-        placeholder="Write a reply"
+        aria-label={isObjecting ? 'Your objection' : 'Your reply'}
+        placeholder={isObjecting ? 'Say why you object' : 'Write a reply'}
         rows={3}
         dir="auto"
         aria-describedby="reply-hint"
@@ -181,9 +231,12 @@ export function ReplyBox({ host }: { readonly host: ReplyHost }): JSX.Element {
           </span>
           Everyone who can read the entry sees it
         </span>
-        <button type="button" class="primary" disabled={isSending} onClick={sendByButton}>
-          {isSending ? 'Sending…' : 'Reply'}
-        </button>
+        <span class="send-buttons">
+          <button type="button" class="primary" disabled={isSending} onClick={sendByButton}>
+            {isSending ? 'Sending…' : sendTitle}
+          </button>
+          {isObjecting ? cancelButton : stanceButtons}
+        </span>
       </div>
       <p role="status">{notice}</p>
     </div>

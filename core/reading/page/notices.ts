@@ -2,12 +2,12 @@
 
 import { isFlagKind } from '../../model/entry/entry';
 import { describeNote, formatNoteText, type Note } from '../../model/entry/notes';
-import type { LifecycleFields } from '../../model/entry/stage';
+import type { LifecycleFields, Stage } from '../../model/entry/stage';
 import { capitalize } from '../../model/fields/labels';
-import type { PageHeader } from './page-data';
+import type { PageHeader, PageStatus } from './page-data';
 import { element, type PageNode } from './tree';
 
-export interface NoticeFacts extends Pick<LifecycleFields, 'stage' | 'rejection' | 'isSuccessorRetired'> {
+export interface NoticeFacts extends Pick<LifecycleFields, 'stage' | 'rejection' | 'isSuccessorRetired' | 'outcome'> {
   /** How a task has ended. */
   readonly finished: string | undefined;
   /** A link to the entry to use instead. */
@@ -29,9 +29,15 @@ function describeEnd({ rejection, finished, successor, isSuccessorRetired }: Not
   return [strong('Replaced.'), ' Use ', successor, ' instead.'];
 }
 
+export const getStageTone = (stage: Stage): PageStatus['tone'] =>
+  stage === 'current' || stage === 'obsolete' ? stage : 'uncertain';
+
 export function buildNotices(facts: NoticeFacts): Pick<PageHeader, 'caveat' | 'notices'> {
   const notices: PageNode[] = [];
   if (facts.stage === 'proposed') notices.push([strong('Proposed.'), " It doesn't apply until it is accepted."]);
+  // The outcome is at the end of the text, and may change what the rest says.
+  if (facts.outcome !== undefined && facts.stage !== 'obsolete')
+    notices.push([strong('Outcome:'), ' ', isolate(facts.outcome)]);
   if (facts.reason !== undefined) notices.push(['Reason: ', isolate(facts.reason)]);
 
   const openFlags = facts.notes.filter(({ isOpen }) => isOpen);

@@ -1,5 +1,6 @@
 /** What the components in `core/reading/components` print. It is plain data, so the editor can send it to a webview. */
 
+import type { Stance } from '../../model/entry/entry';
 import { element, type PageNode } from './tree';
 
 export interface PageStatus {
@@ -69,6 +70,10 @@ export interface ConversationData {
   /** The number of earlier notes. */
   readonly omitted: number;
   readonly replyCount: number | undefined;
+  /** Says who has agreed, who objects and who is awaited. */
+  readonly tally?: string | undefined;
+  /** What a reply can say about the entry, besides its text. */
+  readonly stances: readonly Stance[];
   /** Says who has mentioned the reader in the entry's own text, if that question waits. */
   readonly question?: string | undefined;
   /** Takes the place of the reply box. */

@@ -31,6 +31,9 @@ export function pickLifecycleFields(entry: LifecycleFields): LifecycleFields {
     doubt,
     rejection,
     retired_by,
+    by_agent: entry.by_agent,
+    outcome: entry.outcome,
+    done_by: entry.done_by,
   };
 }
 
@@ -99,6 +102,7 @@ export function toEntryJson(entry: EntryView): object {
     superseded_by,
     flag,
     reply_count: entry.reply_count,
+    tally: entry.tally,
     replaced_for,
     share_state,
     newer_version: toNewerVersionJson(newer_version),
@@ -124,7 +128,9 @@ export function toFeedJson(entry: ReceivedView, unread: boolean, needsUpdate: bo
     news_at: entry.news?.at,
     replaces: predecessors.map((predecessor) => predecessor.sequence),
     flag,
+    event: entry.news?.event,
     reply_count: entry.reply_count,
+    tally: entry.tally,
     received_at,
     clock_skew_ms,
     unread,
@@ -156,12 +162,13 @@ export function toNotesJson({ notes, omitted }: EntryNotes): object {
   };
 }
 
-export const toReplyJson = ({ sequence, client, at, text, format }: Note): object => ({
+export const toReplyJson = ({ sequence, client, at, text, format, stance }: Note): object => ({
   sequence,
   client,
   at,
   text,
   format,
+  stance,
 });
 
 export function toRepliesJson({ notes, omitted }: EntryNotes): object {

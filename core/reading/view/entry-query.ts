@@ -3,7 +3,7 @@
 import { getPersonName } from '../../model/entry/entry';
 import type { EntryKind } from '../../model/entry/entry-kind';
 import type { EntryType } from '../../model/entry/entry-types';
-import type { Stage } from '../../model/entry/stage';
+import { isOpenProposal, type Stage } from '../../model/entry/stage';
 import { type EntryView, getNewestSequence, isInCheckout } from './entry-view';
 
 /** The value that each filter takes. */
@@ -38,7 +38,7 @@ const FILTERS: { readonly [Name in FilterName]: Predicate<Name> } = {
   project: ({ origin }, name, project) => (origin ?? project) === name,
   since: ({ createdAt }, since) => createdAt !== undefined && Date.parse(createdAt) >= since.getTime(),
   until: ({ createdAt }, until) => createdAt !== undefined && Date.parse(createdAt) <= until.getTime(),
-  stage: (entry, stage) => entry.stage === stage,
+  stage: (entry, stage) => entry.stage === stage || (stage === 'proposed' && isOpenProposal(entry)),
   // `author` is the client that shared the entry, and `authors` are the people whom a record names as its writers.
   author: ({ author, authors = [] }, name) =>
     (author !== undefined && [author, getPersonName(author)].includes(name)) ||

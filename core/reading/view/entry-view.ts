@@ -19,12 +19,17 @@ import { type ShareFields, isLeftBehind } from '../../model/entry/share-notes';
 import type { ShareState, NewerVersion } from '../../model/entry/share-state';
 import { type LifecycleFields, type Stage, getStage } from '../../model/entry/stage';
 import { getDeclaredStage } from '../../model/entry/status';
-import { escapeLine } from '../../model/entry/untrusted-text';
+import type { Tally } from '../../model/entry/tally';
+import { escapeLine, toSingleLine } from '../../model/entry/untrusted-text';
+import { findOutcome } from '../../model/fields/outcome';
 import { getSourcePath } from '../../model/fields/parse';
+import { toPlainLine } from '../../model/fields/plain';
 import { parseRecordContent } from '../../model/fields/record-content';
 import type { DeclaredStage } from '../../model/fields/status';
 import { decideStage, type StageFacts } from '../../model/lifecycle/decide-stage';
+import { listDecidingVersions } from '../../model/lifecycle/entry-event';
 import { type Replacement, type Lifecycle, type Version, toProjectReplacements } from '../../model/lifecycle/lifecycle';
+import { countVoices, findFinisher, type StanceReply } from './count-stances';
 import { describeStatus } from './status-remarks';
 
 export interface RuleProvenance {
@@ -86,6 +91,10 @@ export interface EntryView extends FileEntry, LifecycleFields, ShareFields {
   readonly flag?: Flag | undefined;
   /** Absent if it has no replies. */
   readonly reply_count?: number | undefined;
+  /** Absent if no user has agreed or objected, or is awaited. */
+  readonly tally?: Tally | undefined;
+  /** Set only for an open proposal. */
+  readonly lastReplyAt?: string | undefined;
   /** The entries of any project that have taken its place. */
   readonly replacements: readonly Replacement[];
   /** The other projects that use their own replacement. The entry still applies in the project that owns it. */
@@ -129,12 +138,21 @@ export interface ShareFacts {
   }[];
 }
 
+export interface ReplyFacts {
+  readonly count: number;
+  readonly lastAt: string | undefined;
+  readonly stances: readonly StanceReply[];
+  /** The shared versions that the replies are on. */
+  readonly versions: Lifecycle['versions'];
+}
+
 interface CommonFacts {
   /** The entry among the others, as far as the reader knows them. In a checkout, that includes its files. */
   readonly lifecycle: Lifecycle;
   readonly predecessors?: readonly Lifecycle[];
   readonly flag?: Flag | undefined;
-  readonly replyCount?: number | undefined;
+  /** Absent if it has none. */
+  readonly replies?: ReplyFacts | undefined;
   readonly share?: ShareFacts | undefined;
   readonly name?: string | undefined;
   readonly held?: HeldState | undefined;
@@ -237,6 +255,7 @@ function describeFile(facts: FileFacts) {
     first_id: first?.id,
     author,
     imported,
+    ...(shared?.fields.by_agent && { by_agent: true as const }),
     edited,
     mirrored,
     record: shared?.fields.record,
@@ -308,11 +327,35 @@ export function describeRecord({ type, content }: Pick<FileEntry, 'type' | 'cont
   };
 }
 
+function describeReplies(
+  { count, lastAt, stances, versions }: ReplyFacts,
+  { content, proposed }: Pick<FileEntry, 'content'> & LifecycleFields,
+  stage: Stage,
+): Pick<EntryView, 'reply_count' | 'lastReplyAt' | 'tally' | 'done_by'> {
+  const tally = countVoices(stances, versions, proposed === undefined ? [content] : [content, proposed.content]);
+  const finisher = stage === 'obsolete' ? undefined : findFinisher(stances, versions);
+  return {
+    reply_count: count,
+    ...(lastAt !== undefined && { lastReplyAt: lastAt }),
+    ...(tally && { tally }),
+    ...(finisher !== undefined && { done_by: { user: finisher, project: versions[0].origin } }),
+  };
+}
+
+const MAX_OUTCOME_LENGTH = 400;
+
+/** A team's own section with that name isn't an outcome, unless the entry was a proposal. */
+function describeOutcome(content: string, versions: readonly Version[]): Pick<EntryView, 'outcome'> | undefined {
+  const outcome = versions.length > 1 ? findOutcome(content) : '';
+  if (outcome === '' || listDecidingVersions(versions).length === 0) return undefined;
+  return { outcome: toSingleLine(toPlainLine(outcome), MAX_OUTCOME_LENGTH) };
+}
+
 /** Derives an entry from its versions, its flag and its file, if it has one. */
 export function buildEntryView(facts: VersionFacts): ReceivedView;
 export function buildEntryView(facts: FileFacts): EntryView;
 export function buildEntryView(facts: FileFacts | VersionFacts): EntryView {
-  const { lifecycle, predecessors = [], flag, replyCount = 0, share, name, isProjectArchived, held } = facts;
+  const { lifecycle, predecessors = [], flag, replies, share, name, isProjectArchived, held } = facts;
   const otherReplacements = toProjectReplacements(lifecycle);
   const entry = 'file' in facts ? describeFile(facts) : describeReceived(facts);
   // `ctx check` enforces a rule in the project's files, whatever has become of its source.
@@ -329,7 +372,8 @@ export function buildEntryView(facts: FileFacts | VersionFacts): EntryView {
     ...(isProjectArchived === true && !isRuleInEffect && { archived: true as const }),
     name,
     flag,
-    ...(replyCount > 0 && { reply_count: replyCount }),
+    ...(replies && describeReplies(replies, entry, stage)),
+    ...describeOutcome(entry.content, ('file' in facts ? facts.shared : lifecycle)?.versions ?? []),
     share_state: share?.state,
     ...(share?.privateFile !== undefined && { isPrivate: true }),
     newer_version: share?.newerVersion,

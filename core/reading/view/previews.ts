@@ -3,7 +3,7 @@
 import { findFencedCode, startsWithFence } from '../../base/code-fence';
 import { removeColorCodes } from '../../base/color-codes';
 import { findMentioningParagraph, findMentionOffset } from '../../model/entry/mention-questions';
-import type { ReplyText } from '../../model/entry/notes';
+import { describeNote, type Note, type ReplyText } from '../../model/entry/notes';
 import { CALLOUT_MARKER, findQuotations } from '../../model/entry/quotations';
 import { toSingleLine } from '../../model/entry/untrusted-text';
 import { blankSpans } from '../../model/fields/literal-text';
@@ -91,3 +91,7 @@ export function previewMention(
   const markdown = removeColorCodes(paragraph.slice(start)).replace(CALLOUT_MARKER, '');
   return cutAroundMention(toPlainText(markdown), name, maxLength);
 }
+
+/** Says who did what, with the start of their text if they wrote one. */
+export const summarizeNote = (note: Note, maxLength: number): string =>
+  note.text === '' ? describeNote(note) : `${describeNote(note)}: ${previewNote(note, maxLength)}`;

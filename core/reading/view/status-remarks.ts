@@ -26,7 +26,7 @@ function findDoubt(content: string, stage: Stage): string | undefined {
  * Returns at most one of these:
  * - `doubt`: the record isn't obsolete, but a sentence in it suggests that it is, or warns against it. Or it has a
  *   status that ctx can't read.
- * - `rejection`: the record is obsolete without a successor, and says that it was rejected.
+ * - `rejection`: the entry is obsolete without a successor, and says that it was rejected.
  * - `retired_by`: only the successor says that the record is replaced, and the record itself doesn't.
  * @param replacements the entries that say that they replace it
  */
@@ -41,9 +41,10 @@ export function describeStatus(
       ? undefined
       : { doubt: toSingleLine(sentence.replaceAll('"', "'"), MAX_DOUBT_LENGTH) };
   }
+  const rejection = successor === undefined ? findRejection(content) : undefined;
+  if (rejection !== undefined) return { rejection };
   const record = parseRecordContent(content);
-  if (record === undefined) return undefined;
-  if (successor === undefined) return { rejection: findRejection(record) };
+  if (record === undefined || successor === undefined) return undefined;
   const claimant = replacements.findLast(({ project }) => project === successor.project);
   return statesRetirement(record) || hasObsoleteStatus(record) ? undefined : { retired_by: claimant };
 }

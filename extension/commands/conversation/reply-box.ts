@@ -2,6 +2,7 @@
 
 import * as vscode from 'vscode';
 import { getErrorMessage, HubError } from '../../../core/base/errors';
+import type { Stance } from '../../../core/model/entry/entry';
 import { SavedText } from '../../common/text-prompt';
 import { showSuccess, showWarning } from '../../common/vscode-helpers';
 import { readEntry } from '../../feed/entries/entry-reader';
@@ -14,8 +15,25 @@ import type { ConversationRequest } from '../../webview/page-messages';
 import { type App, requireTrust } from '../common/app';
 import { describeUnsentNote } from './note-prompt';
 
+const SUCCESS_MESSAGES: Readonly<Record<Stance | 'reply', string>> = {
+  reply: 'Replied',
+  agree: 'Agreed',
+  object: 'Objected',
+  done: 'Marked as done',
+  reopen: 'Reopened',
+};
+
+interface NewReply {
+  readonly text: string;
+  readonly stance?: Stance | undefined;
+}
+
 /** @returns a function that marks the entry as read, and says whom the reply mentions */
-async function sendReply(app: App, address: EntryAddress, text: string): Promise<() => Promise<void>> {
+export async function sendReply(
+  app: App,
+  address: EntryAddress,
+  { text, stance }: NewReply,
+): Promise<() => Promise<void>> {
   if (!(await requireTrust())) throw new HubError('forbidden', 'To reply, trust this workspace.');
   const { reader, shared } = (await readEntry(app.projects, address)) ?? {};
   if (reader === undefined || shared === undefined) throw new HubError('bad_data', MISSING_ENTRY_MESSAGE);
@@ -24,12 +42,12 @@ async function sendReply(app: App, address: EntryAddress, text: string): Promise
   const lastSeenNote = notes.at(-1)?.sequence ?? 0;
 
   const checkout = await openEditorCheckout(reader.paths);
-  await checkout.reply(shared.entry, text);
+  await checkout.reply(shared.entry, text, stance);
   return async () => {
     await app.feed.markRead(shared.entry, lastSeenNote);
     const { type, origin } = shared.entry;
     const mentions = await checkout.describeMentions([{ content: text, type, origin }]);
-    showSuccess(addMentionSummary('Replied', mentions.summary));
+    showSuccess(addMentionSummary(SUCCESS_MESSAGES[stance ?? 'reply'], mentions.summary));
     warnAboutMentions(mentions);
   };
 }
@@ -40,16 +58,16 @@ async function sendDraft(
   page: ConversationPage,
   address: EntryAddress,
   saved: SavedText,
-  text: string,
+  reply: NewReply,
 ): Promise<void> {
   const { loadCount } = page;
-  const finish = await sendReply(app, address, text).catch((error: unknown) => {
+  const finish = await sendReply(app, address, reply).catch((error: unknown) => {
     const problem = describeUnsentNote(error, 'reply');
     if (!page.isVisible || page.loadCount !== loadCount) void showWarning(problem);
     throw new Error(problem);
   });
   // A page that is hidden or closed by now can't clear its draft.
-  if (saved.value === text) saved.value = '';
+  if (saved.value === reply.text) saved.value = '';
   finish().catch((error: unknown) => app.log.warn(`reply box: ${getErrorMessage(error)}`));
 }
 
@@ -83,7 +101,7 @@ async function respond(
     case 'saveDraft':
       return saveDraft(page, openDraft(request.draft), request.text);
     case 'send': {
-      const sent = sendDraft(app, page, address, openDraft(request.draft), request.text);
+      const sent = sendDraft(app, page, address, openDraft(request.draft), request);
       sending.set(
         request.draft,
         sent.catch(() => undefined),

@@ -1,7 +1,8 @@
 /** Reply, and the other commands for an entry's conversation. */
 
 import type * as vscode from 'vscode';
-import { canErase, getNoteNoun, type Note } from '../../../core/model/entry/notes';
+import type { Stance } from '../../../core/model/entry/entry';
+import { canErase, describeNote, getNoteNoun, type Note } from '../../../core/model/entry/notes';
 import { toPlainTitle, toSingleLine } from '../../../core/model/entry/untrusted-text';
 import { capitalize } from '../../../core/model/fields/labels';
 import type { ReceivedView } from '../../../core/reading/view/entry-view';
@@ -24,6 +25,7 @@ import { formatDay } from '../../feed/pages/page-sections';
 import { openEditorCheckout } from '../../project/open-checkout';
 import { type App, requireTrust } from '../common/app';
 import { NOT_SHARED_MESSAGE } from '../entries/feed-commands';
+import { sendReply } from './reply-box';
 
 /** @returns the entry as the hub has it, or `undefined` after saying why it takes no notes */
 async function readShared({ projects }: App, { source, entry }: SelectedEntry) {
@@ -42,17 +44,25 @@ async function findPage(app: App, selected: SelectedEntry, entry: ReceivedView):
 }
 
 /** Opens an entry's page, with the cursor in its reply box. */
-export async function replyToEntry(app: App, selected: SelectedEntry): Promise<void> {
+export async function replyToEntry(app: App, selected: SelectedEntry, isObjection = false): Promise<void> {
   const { entry } = (await readShared(app, selected)) ?? {};
   if (entry === undefined) return;
   const uri = await findPage(app, selected, entry);
   await showEntry(uri);
-  focusReplyBox(uri);
+  focusReplyBox(uri, isObjection);
+}
+
+/** Sends a reply that has only a stance. */
+export async function sendStance(app: App, { source, entry }: SelectedEntry, stance: Stance): Promise<void> {
+  const finish = await sendReply(app, { ...entry, source }, { text: '', stance });
+  await finish();
 }
 
 async function confirmAndErase(reader: ReadingProject, note: Note): Promise<void> {
   const noun = getNoteNoun(note);
-  const sentences = [`"${toSingleLine(note.text, 200)}" will be deleted from the hub and other projects.`];
+  const sentences = [
+    `"${toSingleLine(note.text || describeNote(note), 200)}" will be deleted from the hub and other projects.`,
+  ];
   if (noun === 'flag') sentences.push('The flag stays, without its text.');
   sentences.push("This can't be undone. If it contains a secret, rotate the secret: someone may already have read it.");
   if (!(await showConfirmation(`Erase your ${noun}?`, sentences.join(' '), 'Erase'))) return;
@@ -77,7 +87,7 @@ export async function eraseNote(app: App, selected: SelectedEntry, sequence: unk
   if (ownNotes.length === 0) return void showInfo('You have no reply, flag or answer to erase on this entry.');
 
   const items = ownNotes.toReversed().map((note) => ({
-    label: toQuickPickText(note.text),
+    label: toQuickPickText(note.text || describeNote(note)),
     description: `${getNoteNoun(note)} · ${formatDay(note.at)}`,
     note,
   }));

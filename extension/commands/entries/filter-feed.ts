@@ -13,7 +13,7 @@ interface FilterItem extends vscode.QuickPickItem {
 }
 
 export async function filterFeed({ view, feed }: App): Promise<void> {
-  const { unreadOnly, kinds, projects, hidden } = view.model.filter;
+  const { unreadOnly, ownTasksOnly = false, kinds, projects, hidden } = view.model.filter;
   const projectNames = [...new Set([...view.model.projectNames, ...projects])]
     .filter((name) => !hidden.includes(name))
     .sort();
@@ -39,6 +39,7 @@ export async function filterFeed({ view, feed }: App): Promise<void> {
 
   const items = [
     createFilterItem('Unread only', unreadOnly, () => ({ unreadOnly: true })),
+    createFilterItem('My tasks', ownTasksOnly, () => ({ ownTasksOnly: true })),
     createSeparator('Types'),
     ...kindItems,
     // List hidden projects first, because the project list can be long.

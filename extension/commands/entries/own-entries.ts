@@ -4,14 +4,15 @@ import fs from 'node:fs';
 import * as vscode from 'vscode';
 import { MAX_REASON_LENGTH } from '../../../core/base/limits';
 import { pluralize } from '../../../core/base/units';
-import { findUnreadReplies } from '../../../core/client/catalog/user-feed';
+import { findRepliesBeforeAccepting, type RepliesBeforeAccepting } from '../../../core/client/catalog/user-feed';
 import type { Change, ChangeResult } from '../../../core/client/operations/change';
 import { toEntryDocument } from '../../../core/documents/authoring/entry-document';
 import { hasHeadingEntries } from '../../../core/model/context-files/parse';
-import { describeNote, keepNewestNotes, type Note } from '../../../core/model/entry/notes';
+import { keepNewestNotes, type Note } from '../../../core/model/entry/notes';
 import { formatDraftName, getAcceptanceLabel } from '../../../core/model/entry/stage-notes';
+import { describeTally } from '../../../core/model/entry/tally';
 import { WORDING } from '../../../core/model/entry/wording';
-import { previewNote } from '../../../core/reading/view/previews';
+import { summarizeNote } from '../../../core/reading/view/previews';
 import { toMessageText, toMessageTitle } from '../../common/safe-text';
 import { askText, SavedText } from '../../common/text-prompt';
 import {
@@ -76,16 +77,45 @@ export async function editEntry(app: App, { source, entry }: SelectedEntry): Pro
 
 const MAX_QUOTED_REPLIES = 3;
 
-/** Quotes the newest unread replies for a dialog, each on one line. */
-function quoteReplies(replies: readonly Note[]): string[] {
-  const { notes, omitted } = keepNewestNotes(replies, MAX_QUOTED_REPLIES);
-  const heading = `It has ${pluralize(replies.length, 'unread reply', 'unread replies')}`;
-  const quotes = notes.map((reply) => `${describeNote(reply)}: ${previewNote(reply, MAX_REASON_LENGTH)}`);
-  return [omitted === 0 ? `${heading}:` : `${heading}. The latest:`, ...quotes];
+/** Quotes the open objections and the newest unread replies for a dialog, each on one line. */
+function quoteReplies({ objections, unread }: RepliesBeforeAccepting): string[] {
+  const quoteNewest = (replies: readonly Note[], count: string): string[] => {
+    if (replies.length === 0) return [];
+    const { notes, omitted } = keepNewestNotes(replies, MAX_QUOTED_REPLIES);
+    return [
+      `It has ${count}${omitted === 0 ? ':' : '. The latest:'}`,
+      ...notes.map((note) => summarizeNote(note, MAX_REASON_LENGTH)),
+    ];
+  };
+  return [
+    ...quoteNewest(objections, pluralize(objections.length, 'open objection')),
+    ...quoteNewest(unread, pluralize(unread.length, 'unread reply', 'unread replies')),
+  ];
 }
 
-/** Makes a proposal, a draft or an obsolete entry current, after a confirmation with its unread replies and what it retires. */
-export async function acceptEntry({ projects, hub, sharing }: App, { source, entry }: SelectedEntry): Promise<void> {
+const OUTCOME_HINT =
+  'An outcome is added to the file with the names of those who agreed and objected, which then stay in Git.';
+
+/** @returns an empty string if the user wants no outcome, or undefined if they canceled */
+async function askOutcome(
+  name: string,
+  { entry }: RepliesBeforeAccepting,
+  saved: SavedText,
+): Promise<string | undefined> {
+  const tally = describeTally(entry.tally);
+  const prompt = tally === undefined ? OUTCOME_HINT : `${tally}. ${OUTCOME_HINT}`;
+  const placeholder = 'What was agreed? Optional';
+  return (await askText({ title: `Accept ${name}`, prompt, placeholder, saved }))?.text;
+}
+
+/**
+ * Makes a proposal, a draft or an obsolete entry current, after a confirmation with its objections and unread replies, and
+ * what it retires. A proposal that was discussed can get an outcome.
+ */
+export async function acceptEntry(
+  { projects, context, hub, sharing }: App,
+  { source, entry }: SelectedEntry,
+): Promise<void> {
   const project = projects.findOwner(source, entry.origin);
   if (project === undefined || !(await requireTrust())) return;
   await saveEntryFiles(project);
@@ -108,15 +138,34 @@ export async function acceptEntry({ projects, hub, sharing }: App, { source, ent
 
   const verb = was === 'obsolete' ? 'Restore' : 'Accept';
   const question = `${verb} ${name}?`;
-  const unread = await findUnreadReplies(checkout.catalog, id);
+  const replies = await findRepliesBeforeAccepting(checkout.catalog, plan);
+  const quotes = replies === undefined ? [] : quoteReplies(replies);
   const read = createAction('Read Replies', 'ctxHub.feed.openEntry', toSelectedEntry({ source, entry }));
-  const isConfirmed = await (unread === undefined
+  const isConfirmed = await (quotes.length === 0
     ? showConfirmation(question, detail.join(' '), verb)
-    : confirmRisk(question, [detail.join(' '), ...quoteReplies(unread.replies)], read, `${verb} Anyway`));
+    : confirmRisk(question, [detail.join(' '), ...quotes], read, `${verb} Anyway`));
   if (!isConfirmed) return;
 
+  const saved = new SavedText(context.workspaceState, `outcome.${project.id}.${id}`);
+  const takesOutcome = replies?.entry.reply_count !== undefined && was !== 'obsolete' && note === undefined;
+  const outcome = takesOutcome ? await askOutcome(name, replies, saved) : '';
+  if (outcome === undefined) return;
+  const finalPlan = outcome === '' ? plan : await checkout.plan({ kind: 'accept', id, outcome });
+  // The user has confirmed what they saw, and planning an outcome syncs.
+  if (
+    (finalPlan.tally?.objected ?? []).some(
+      ({ sequence }) => !plan.tally?.objected.some((voice) => voice.sequence === sequence),
+    )
+  )
+    return void showInfo(
+      `A new objection to ${name} has arrived, so nothing was accepted. Your outcome is kept.`,
+      read,
+    );
+
   const label = getAcceptanceLabel(was, steps.find((step) => step.id === id)?.edit !== undefined);
-  await reportChange(sharing, project, await checkout.apply(plan), `${label}: ${name}`);
+  const result = await checkout.apply(finalPlan);
+  saved.value = '';
+  await reportChange(sharing, project, result, `${label}: ${name}`);
 }
 
 /** Hides a draft from readers, after a confirmation that names its author and branch. */

@@ -14,23 +14,13 @@ export function findCaveat(entry: FeedEntry): string | undefined {
   const { stage, draft, proposed, doubt } = entry;
   if (stage === 'obsolete') return getStateLabel(entry);
   if (draft !== undefined && proposed !== undefined) return getStageNotes({ stage, draft, proposed })[0]?.label;
-  if (stage !== 'current') return stage;
+  if (stage !== 'current') return getStateLabel({ ...entry, archived: undefined });
   return doubt === undefined ? undefined : 'check status';
-}
-
-function describeChange(entry: FeedEntry): string {
-  const { stage, draft, merged, edited, mirrored } = entry;
-  if (stage === 'obsolete') return findCaveat(entry) ?? stage;
-  if (draft !== undefined) return stage === 'draft' ? 'drafted' : 'change proposed';
-  if (entry.news?.isAcceptance === true) return 'accepted';
-  if (merged === true) return 'merged';
-  if (edited !== undefined) return 'updated';
-  return mirrored === true ? 'merged' : 'shared';
 }
 
 /** Says when an entry became news, such as `Merged on Jan 5, 2027, 11:26 AM`. */
 export function describeNews(entry: FeedEntry, language: string): string | undefined {
   if (entry.news === undefined) return undefined;
   const time = new Date(entry.news.at).toLocaleString(language, { dateStyle: 'medium', timeStyle: 'short' });
-  return `${capitalize(describeChange(entry))} on ${time}`;
+  return `${capitalize(entry.news.event)} on ${time}`;
 }

@@ -4,6 +4,8 @@ import { type EntryKind, getKindInfo } from '../../../core/model/entry/entry-kin
 
 export interface FeedFilter {
   readonly unreadOnly: boolean;
+  /** Shows the open tasks that mention the user instead of the feed, however old they are. */
+  readonly ownTasksOnly?: boolean;
   /** An empty list matches everything, as it does in `projects`. */
   readonly kinds: readonly EntryKind[];
   readonly projects: readonly string[];
@@ -24,9 +26,10 @@ export function matchesFilter(
 }
 
 /** @returns an empty string if the filter shows everything */
-export function describeFilter({ unreadOnly, kinds, projects, hidden }: FeedFilter): string {
+export function describeFilter({ unreadOnly, ownTasksOnly, kinds, projects, hidden }: FeedFilter): string {
   const kindNames = kinds.map((kind) => getKindInfo(kind).plural.toLowerCase());
   const shown = [...kindNames, ...projects];
+  if (ownTasksOnly === true) shown.unshift('my tasks');
   if (unreadOnly) shown.unshift('unread');
 
   const parts: string[] = [];

@@ -203,6 +203,7 @@ export class FeedModel extends FeedSources {
       replied,
       flags,
       proposals,
+      tasks: state.tasks ?? [],
       reader: { ...reader, followedProjects, changedRules },
     };
     this.update(id, current);

@@ -1,6 +1,6 @@
 /** The rows and groups of the feed, and which row stands for an entry that several projects have received. */
 
-import type { FlagAnswer } from '../../../core/client/catalog/catalog';
+import type { Answer } from '../../../core/client/catalog/catalog';
 import type { Note } from '../../../core/model/entry/notes';
 import type { ArrivedEntry } from '../../../core/model/entry/read-mark';
 import type { Mention } from '../../../core/model/lifecycle/audience';
@@ -19,7 +19,7 @@ interface RowIdentity {
 /** Why an entry is listed under "For you". A flag is one that the entry's project has yet to answer. */
 export type Concern =
   | { readonly kind: 'mention' | 'reply' | 'flag' | 'proposal' }
-  | { readonly kind: 'answer'; readonly answer: FlagAnswer };
+  | { readonly kind: 'answer'; readonly answer: Answer };
 
 export interface EntryRow extends RowIdentity {
   readonly kind: 'entry';

@@ -7,7 +7,7 @@
  * - A `mark` is a source's read mark, which says what the user has read. A `reader` is the user and project it is for.
  */
 
-import type { FlagAnswer, MentionedEntry, RepliedEntry } from '../../../core/client/catalog/catalog';
+import type { Answer, MentionedEntry, RepliedEntry } from '../../../core/client/catalog/catalog';
 import { entryKey, type EntryName } from '../../../core/model/entry/entry';
 import { type ConversationPositions, PositionList } from '../../../core/model/entry/positions';
 import {
@@ -36,8 +36,10 @@ export interface FeedReadState {
   readonly flags?: readonly ReceivedView[];
   /** What teammates have proposed for the project. */
   readonly proposals?: readonly ReceivedView[];
-  /** The unread answers to the user's flags, newest first. */
-  readonly answers?: readonly FlagAnswer[];
+  /** The open tasks that mention the user. */
+  readonly tasks?: readonly ReceivedView[];
+  /** The unread answers to the user's flags and results of proposals, newest first. */
+  readonly answers?: readonly Answer[];
   /** The entries with unread replies for the user, the newest reply first. */
   readonly replied?: readonly RepliedEntry[];
   readonly reader: Pick<FeedReader, 'project' | 'client'> &
@@ -55,7 +57,8 @@ interface FeedSource {
   readonly mentioned: readonly MentionedEntry[];
   readonly flags: readonly ReceivedView[];
   readonly proposals: readonly ReceivedView[];
-  readonly answers: readonly FlagAnswer[];
+  readonly tasks: readonly ReceivedView[];
+  readonly answers: readonly Answer[];
   readonly replied: readonly RepliedEntry[];
 }
 
@@ -66,6 +69,7 @@ const NEW_SOURCE: FeedSource = {
   mentioned: [],
   flags: [],
   proposals: [],
+  tasks: [],
   answers: [],
   replied: [],
 };
@@ -105,6 +109,11 @@ export class FeedSources {
     return this.concernRows;
   }
 
+  get ownTaskRows(): readonly EntryRow[] {
+    const rows = [...this.sources].flatMap(([id, { tasks }]) => tasks.map((task) => this.toEntryRow(id, task)));
+    return dropDuplicates(rows).map((row) => ({ ...row, namesProject: true }));
+  }
+
   /** The last position that each source has loaded. */
   get lastSequences(): ReadonlyMap<SourceId, number> {
     return new Map([...this.sources].map(([id, { page }]) => [id, page.lastSequence]));
@@ -119,7 +128,10 @@ export class FeedSources {
   findNoteToOpen(source: SourceId, entry: Pick<EntryName, 'origin' | 'id'>): number | undefined {
     const { replied, answers } = this.getShownSource(source);
     const question = this.findOpenMentions(source, entry).find(({ note }) => note !== undefined)?.note;
-    const unread = [...(replied.find(isAbout(entry))?.replies ?? []), ...answers.filter(isAbout(entry))];
+    const unread = [
+      ...(replied.find(isAbout(entry))?.replies ?? []),
+      ...answers.filter((answer) => 'flag' in answer).filter(isAbout(entry)),
+    ];
     return (question ?? unread.sort((a, b) => a.sequence - b.sequence)[0])?.sequence;
   }
 

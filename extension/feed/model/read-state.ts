@@ -25,11 +25,11 @@ export async function loadReadState(root: string): Promise<LoadedReadState | und
   const env = process.env;
   const connection = await readConnection(paths, env);
   const catalog = connection && new Catalog({ paths, project: connection.project, env });
-  const page = catalog && (await loadUserFeed(catalog, { limit: 0, listsProposals: true }));
+  const page = catalog && (await loadUserFeed(catalog, { limit: 0, listsProposals: true, listsTasks: true }));
   const mark = await loadReadMark(paths, env);
   if (connection === undefined || page === undefined || mark === undefined) return undefined;
 
-  const { answers, mentioned, reader, replied, flags, proposals, forYouWarning, lastSequence } = page;
+  const { answers, mentioned, reader, replied, flags, proposals, tasks, forYouWarning, lastSequence } = page;
   return {
     files: listReadStateFiles(env, connection),
     answers,
@@ -37,6 +37,7 @@ export async function loadReadState(root: string): Promise<LoadedReadState | und
     mentioned,
     flags,
     proposals,
+    tasks,
     warning: forYouWarning,
     lastSequence,
     mark,

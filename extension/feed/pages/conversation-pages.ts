@@ -30,7 +30,7 @@ export function openConversationPage(
 }
 
 /** Call this after showing the page. If it is open in several groups, the active one gets the focus. */
-export function focusReplyBox(uri: vscode.Uri): void {
+export function focusReplyBox(uri: vscode.Uri, isObjection = false): void {
   const pages = [...openPages.keys()].filter((page) => openPages.get(page) === uri.toString());
-  (pages.find(({ panel }) => panel.active) ?? pages.at(-1))?.focusReplyBox();
+  (pages.find(({ panel }) => panel.active) ?? pages.at(-1))?.focusReplyBox(isObjection);
 }

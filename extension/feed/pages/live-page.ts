@@ -27,7 +27,7 @@ export class LivePage<Request extends PageRequest = PageRequest> {
   /** A page loads again whenever it becomes visible, and gets no messages until then. */
   private isReady = false;
   private hasDiagramScript = false;
-  private needsFocus = false;
+  private pendingFocus: MessageToPage | undefined;
 
   constructor(
     readonly panel: vscode.WebviewPanel,
@@ -65,9 +65,9 @@ export class LivePage<Request extends PageRequest = PageRequest> {
   }
 
   /** Waits until the page has a reply box. */
-  focusReplyBox(): void {
-    this.needsFocus = true;
-    this.post({ kind: 'focus' });
+  focusReplyBox(isObjection: boolean): void {
+    this.pendingFocus = { kind: 'focus', isObjection };
+    this.post(this.pendingFocus);
   }
 
   post(message: MessageToPage): void {
@@ -76,7 +76,7 @@ export class LivePage<Request extends PageRequest = PageRequest> {
 
   private draw(): void {
     if (this.page !== undefined) this.post({ kind: 'draw', page: this.page });
-    if (this.needsFocus) this.post({ kind: 'focus' });
+    if (this.pendingFocus !== undefined) this.post(this.pendingFocus);
   }
 
   /** A page can load a file only if it has a diagram. */
@@ -96,7 +96,7 @@ export class LivePage<Request extends PageRequest = PageRequest> {
         this.draw();
         return;
       case 'focused':
-        this.needsFocus = false;
+        this.pendingFocus = undefined;
         return;
       case 'follow': {
         const { command, args } = parseCommandUri(message.href);

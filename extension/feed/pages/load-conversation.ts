@@ -6,6 +6,7 @@ import { readConnection } from '../../../core/client/state/connection-file';
 import type { PagePlace } from '../../../core/documents/guides/guide';
 import { entryKey, type EntryName } from '../../../core/model/entry/entry';
 import { describeMention, READER_CANNOT_REPLY } from '../../../core/model/entry/notes';
+import { describeTally, listStances } from '../../../core/model/entry/tally';
 import type { Mention } from '../../../core/model/lifecycle/audience';
 import { buildRemarks } from '../../../core/reading/page/build-note';
 import type { TextLinks } from '../../../core/reading/page/links';
@@ -65,13 +66,19 @@ export async function loadConversation(
   if (lacksMarked && notes.omitted > 0) notes = await catalog.loadConversation(entry, Infinity);
 
   const client = await readClientName(reader);
-  const mentions = view.model.findOpenMentions(reader.id, entry);
+  const mentions = view.model.findOpenMentions(reader.id, entry).filter(({ isTeam }) => isTeam !== true);
+  const { tally } = await catalog.addAwaited(entry);
+  // A project ticks its own task in its file.
+  const isOwnTask = projects.findOwner(reader.id, entry.origin) !== undefined;
+  const stances = listStances(entry).filter((stance) => stance !== 'done' || !isOwnTask);
   const textMention = mentions.find(({ note }) => note === undefined);
   const status = projects.byId(reader.id)?.status;
   const layOut = (links?: TextLinks): ConversationData => ({
     ...buildRemarks(notes, { client, links, asking: mentions.map(({ sequence }) => sequence), marked }),
     key: entryKey({ origin: entry.origin, id: entry.first_id }),
     replyCount: entry.reply_count,
+    tally: describeTally(tally),
+    stances,
     question: textMention && describeMention(textMention),
     noReplyReason: status?.kind === 'connected' && status.sync.isReader === true ? READER_CANNOT_REPLY : undefined,
   });

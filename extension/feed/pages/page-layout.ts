@@ -16,8 +16,8 @@ import { type EntryReports, getWarnings } from '../../../core/model/entry/entry-
 import { listMentions } from '../../../core/model/entry/mentions';
 import type { Note } from '../../../core/model/entry/notes';
 import { getShareNote, type ShareFields } from '../../../core/model/entry/share-notes';
-import { getStage, getStateLabel, type RelatedEntry } from '../../../core/model/entry/stage';
-import { formatDraftName, getStageNotes, listCredits } from '../../../core/model/entry/stage-notes';
+import { getStage, getStateLabel, isOpenProposal, type RelatedEntry } from '../../../core/model/entry/stage';
+import { formatDraftName, getStageNotes, isDocument, listCredits } from '../../../core/model/entry/stage-notes';
 import { findFinishedState } from '../../../core/model/entry/status';
 import { escapeInvisible, escapeLine } from '../../../core/model/entry/untrusted-text';
 import { omitFields } from '../../../core/model/fields/edit';
@@ -122,13 +122,16 @@ const RETIREMENT_ENDING = /^(?: on \d{4}-\d\d-\d\d)?(?:(?::|, because) .+)?$/;
 function findRedundantStatus(entry: ShownEntry, links: EntryLinks, reason: string | undefined): string | undefined {
   const stage = getStage(entry);
   const status = getField(entry.content, 'status') ?? '';
-  if (/^accepted\.?$/i.test(status) || (stage === 'proposed' && /^(?:proposed|pending|draft)\.?$/i.test(status)))
+  if (
+    /^accepted\.?$/i.test(status) ||
+    (isOpenProposal({ ...entry, stage }) && /^(?:proposed|pending|draft)\.?$/i.test(status))
+  )
     return status;
   if (stage !== 'obsolete') return undefined;
   if (entry.type === 'task' && status === findFinishedState(entry.content)) return status;
 
   const reference = findSuccessor(entry, links) && findSuccessorReference(entry.content);
-  const verdict = reference === undefined ? 'Retired' : `${reference.id})`;
+  const verdict = reference === undefined ? capitalize(entry.rejection ?? 'retired') : `${reference.id})`;
   const start = status.indexOf(verdict);
   if (reference === undefined && start !== 0) return undefined;
   const isComplete = RETIREMENT_ENDING.test(status.slice(start + verdict.length)) && reason?.endsWith('…') !== true;
@@ -158,6 +161,8 @@ function describeState(
   const { caveat, notices } = buildNotices({
     ...entry,
     stage: getStage(entry),
+    // Only an ADR is long enough to push its outcome out of view. A card has only the start of any text.
+    outcome: extras.isCard === true || isDocument(entry) ? entry.outcome : undefined,
     finished: entry.type === 'task' ? findFinishedState(entry.content) : undefined,
     successor: successor && buildTitleLink(successor, links),
     reason: reason && escapeLine(reason),
@@ -185,7 +190,8 @@ function listFacts(entry: ShownEntry, namesEditor: boolean, { omitsProject, omit
   if (omitsProject !== true) details.push(escapeLine(origin));
   // What the hub publishes from Git has the repository as its author, which isn't worth naming.
   const personalAuthor = author === repositoryClientName(origin) ? undefined : author;
-  for (const credit of listCredits({ authors, imported, author: personalAuthor })) details.push(credit);
+  for (const credit of listCredits({ authors, imported, by_agent: entry.by_agent, author: personalAuthor }))
+    details.push(credit);
   if (date !== undefined) details.push(formatDay(date));
   if (namesEditor) {
     for (const credit of listCredits({ edited }, new Date())) details.push(credit);

@@ -1,18 +1,24 @@
 /** The tree items that the feed and the Projects view have in common. */
 
 import * as vscode from 'vscode';
-import { describeFlagAnswer } from '../../../core/client/catalog/user-feed';
 import { getKindInfo } from '../../../core/model/entry/entry-kind';
 import { type EntryWarning, getWarnings, listLabels } from '../../../core/model/entry/entry-warnings';
-import { describeNote, describeReplyCount } from '../../../core/model/entry/notes';
+import { describeNote, formatMentioned, listReplyCount } from '../../../core/model/entry/notes';
 import { getBehindLabel } from '../../../core/model/entry/share-notes';
-import { getStateLabel, hasDraftChange } from '../../../core/model/entry/stage';
-import { getStageNotes, listCredits } from '../../../core/model/entry/stage-notes';
+import { getStateLabel, hasDraftChange, isOpenProposal } from '../../../core/model/entry/stage';
+import {
+  describeProposalBranch,
+  getNewsLabel,
+  getStageNotes,
+  listCredits,
+} from '../../../core/model/entry/stage-notes';
+import { listStances } from '../../../core/model/entry/tally';
 import { escapeLine, toPlainTitle, toSingleLine } from '../../../core/model/entry/untrusted-text';
 import { capitalize } from '../../../core/model/fields/labels';
 import { formatLabeledTitle } from '../../../core/reading/code-links/link-text';
+import { describeFlagAnswer } from '../../../core/reading/view/answers';
 import type { ReceivedView } from '../../../core/reading/view/entry-view';
-import { previewMention, previewNote } from '../../../core/reading/view/previews';
+import { previewMention, summarizeNote } from '../../../core/reading/view/previews';
 import { findRetirementReason } from '../../../core/reading/view/retirement-reason';
 import { getBadgeUri } from '../../common/row-badges';
 import { toStableCommand } from '../../common/stable-command';
@@ -98,6 +104,8 @@ export function getEntryContextValue(
     unread,
     toRead: isOnlyToRead(concern),
     mentioned: mentions !== undefined,
+    takesVotes: listStances(entry).includes('agree'),
+    othersTask: owner === undefined && listStances(entry).includes('done'),
     hasOwnNotes,
     hasVersions: entry.supersedes !== undefined,
     obsolete: entry.stage === 'obsolete',
@@ -129,15 +137,14 @@ function listConcernLabels({ entry, concern, replies, mentions }: EntryRow): str
   const mention = mentions?.at(-1);
   const reply = replies?.at(-1) ?? mention?.note;
   if (reply !== undefined) {
-    const isMention = mention?.sequence === reply.sequence;
-    const preview = isMention
-      ? previewMention(mention, entry, MAX_PREVIEW_LENGTH)
-      : previewNote(reply, MAX_PREVIEW_LENGTH);
-    return [`${describeNote(reply)}: ${preview}`];
+    if (mention?.sequence !== reply.sequence) return [summarizeNote(reply, MAX_PREVIEW_LENGTH)];
+    return [`${describeNote(reply)}: ${previewMention(mention, entry, MAX_PREVIEW_LENGTH)}`];
   }
-  if (concern?.kind === 'mention') return ['mentions you'];
+  if (concern?.kind === 'mention') return [`mentions ${mention === undefined ? 'you' : formatMentioned(mention)}`];
   if (concern?.kind !== 'answer') return [];
   const { answer } = concern;
+  // The row of a rejection has its reason anyway.
+  if ('result' in answer) return entry.stage === 'obsolete' || entry.outcome === undefined ? [] : [entry.outcome];
   return [answer.note === '' ? describeFlagAnswer(answer) : `answered: ${toSingleLine(answer.note)}`];
 }
 
@@ -147,7 +154,9 @@ function listRowLabels(row: EntryRow, projects: WorkspaceProjects, warnings: rea
   const share = local && projects.byId(local.source)?.shares.states[local.id];
 
   const labels = listConcernLabels(row);
-  if (entry.reply_count !== undefined) labels.push(describeReplyCount(entry.reply_count));
+  labels.push(...listReplyCount(entry));
+  const branch = describeProposalBranch(entry);
+  if (branch !== undefined) labels.push(branch);
   if (needsUpdate) labels.push('update available');
   for (const label of listLabels(entry, getStageNotes(entry))) labels.push(label);
   for (const { label, text } of warnings) labels.push(concern?.kind === 'flag' ? text : label);
@@ -169,6 +178,7 @@ function chooseIconName({ entry, needsUpdate = false, concern }: EntryRow, hasWa
   if (concernIcon !== undefined) return concernIcon;
   if (hasWarnings || entry.held !== undefined) return 'warning';
   if (needsUpdate) return 'sync';
+  if (isOpenProposal(entry)) return STAGE_ICONS.proposed;
   const stage = hasDraftChange(entry) ? 'draft' : entry.stage;
   return STAGE_ICONS[stage] ?? getKindInfo(entry.kind).icon;
 }
@@ -192,10 +202,9 @@ export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, isIn
     caveat !== undefined && [caveat, getStateLabel({ ...entry, archived: undefined })].includes(label);
   const details = labels.filter((label) => !repeatsCaveat(label));
   if (reason !== undefined) details.unshift(reason);
-  if (isInFeed && caveat === undefined) {
-    if (entry.news?.isAcceptance === true) details.unshift('accepted');
-    else if (entry.edited !== undefined) details.push('updated');
-  }
+  const newsLabel = isInFeed ? getNewsLabel(entry) : undefined;
+  if (newsLabel === 'accepted') details.unshift(newsLabel);
+  else if (newsLabel !== undefined) details.push(newsLabel);
 
   const authors = namesAuthor ? listCredits({ ...entry, edited: undefined }) : [];
   const source = namesProject ? [escapeLine(origin), ...authors] : authors;

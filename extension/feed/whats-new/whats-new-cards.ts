@@ -10,10 +10,13 @@
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../../core/base/errors';
 import { getKindInfo } from '../../../core/model/entry/entry-kind';
-import type { Note } from '../../../core/model/entry/notes';
+import { formatMentioned, type Note } from '../../../core/model/entry/notes';
+import { getNewsLabel } from '../../../core/model/entry/stage-notes';
+import { listTallyCounts } from '../../../core/model/entry/tally';
 import { escapeLine, toPlainTitle } from '../../../core/model/entry/untrusted-text';
 import { buildRemark } from '../../../core/reading/page/build-note';
 import type { CardButton, CardData } from '../../../core/reading/page/page-data';
+import { describeResult } from '../../../core/reading/view/answers';
 import { pickStep } from '../../common/pick-step';
 import { showInfo } from '../../common/vscode-helpers';
 import type { WorkspaceProjects } from '../../project/projects';
@@ -41,6 +44,7 @@ const DONE_COMMAND = 'ctxHub.feed.markDone';
 const FLAG_COMMAND = 'ctxHub.feed.flag';
 const ANSWER_COMMAND = 'ctxHub.feed.answer';
 const PROMPT_COMMANDS = new Set(['ctxHub.feed.eraseNote', FLAG_COMMAND, ANSWER_COMMAND, 'ctxHub.feed.remove']);
+const STANCE_COMMANDS = ['ctxHub.feed.agree', 'ctxHub.feed.object', 'ctxHub.feed.replyDone'];
 const MARK_READ_COMMAND = 'ctxHub.feed.markRead';
 
 /** The page's script presses a card's button when the user presses its key. */
@@ -59,6 +63,13 @@ const REASONS: Readonly<Record<Concern['kind'], string>> = {
   proposal: 'Proposal',
 };
 
+function describeConcern(concern: Concern, { mentions = [] }: EntryRow): string {
+  if (concern.kind === 'answer' && 'result' in concern.answer) return describeResult(concern.answer);
+  const [mention] = mentions;
+  const isForTeam = concern.kind === 'mention' && mention !== undefined && mentions.every(({ isTeam }) => isTeam);
+  return isForTeam ? `Mentions ${formatMentioned(mention)}` : REASONS[concern.kind];
+}
+
 /** How many notes a card shows. Its page has the others. */
 const MAX_CARD_NOTES = 5;
 
@@ -75,7 +86,7 @@ const toButton = ({ command, title }: RowAction): CardButton => ({
 /** Lists the notes that mention the user, the unread replies and an answer to their flag, oldest first. */
 function listCardNotes({ replies = [], mentions = [], concern }: EntryRow): Note[] {
   const notes = [...replies, ...mentions.map(({ note }) => note).filter((note) => note !== undefined)];
-  if (concern?.kind === 'answer')
+  if (concern?.kind === 'answer' && 'flag' in concern.answer)
     notes.push({ ...concern.answer, kind: 'unflagged', text: concern.answer.note, isOpen: false });
   return [...new Map(notes.map((note) => [note.sequence, note])).values()].sort((a, b) => a.sequence - b.sequence);
 }
@@ -147,7 +158,8 @@ export class WhatsNewCards implements WhatsNewSource {
   async renderRow(row: ForYouRow): Promise<CardData> {
     if (row.kind !== 'entry') return this.layOutLocalRow(row);
     const { concern, entry } = row;
-    const card = await this.layOutEntry(row).catch((error: unknown) => describeFailure(row, error));
+    const laidOut = await this.layOutEntry(row).catch((error: unknown) => describeFailure(row, error));
+    const card = { ...laidOut, facts: [...laidOut.facts, ...listTallyCounts(entry.tally)] };
     const menu = this.listMenu(row);
     const findTool = (command: string): CardButton[] =>
       menu.filter((offered) => offered.command === command).map(toButton);
@@ -155,15 +167,18 @@ export class WhatsNewCards implements WhatsNewSource {
     if (row.mentions !== undefined) tools.push(toButton({ command: DONE_COMMAND, title: 'Done' }));
     tools.push(MARK_READ_BUTTON, ...findTool(FLAG_COMMAND), MENU_BUTTON);
 
-    const isAccepted = entry.news?.isAcceptance === true && entry.stage === 'current';
+    const isAccepted = getNewsLabel(entry) === 'accepted';
     if (concern === undefined)
       return { ...card, tools, reason: isAccepted ? { kind: 'accepted', text: 'Accepted' } : undefined };
 
     const notes = listCardNotes(row);
-    const steps = concern.kind === 'flag' || concern.kind === 'proposal' ? this.listSteps(row) : [];
+    const needsOwner = concern.kind === 'flag' || concern.kind === 'proposal' || entry.done_by !== undefined;
+    const isAsked = concern.kind === 'proposal' || row.mentions?.some(({ isTeam }) => isTeam !== true) === true;
+    const stanceSteps = isAsked ? menu.filter(({ command }) => STANCE_COMMANDS.includes(command)) : [];
+    const steps = [...stanceSteps, ...(needsOwner ? this.listSteps(row) : [])];
     return {
       ...card,
-      reason: { kind: concern.kind, text: REASONS[concern.kind] },
+      reason: { kind: concern.kind, text: describeConcern(concern, row) },
       remarks: notes.slice(-MAX_CARD_NOTES).map((note) => buildRemark(note)),
       omittedRemarks: Math.max(0, notes.length - MAX_CARD_NOTES),
       steps: steps.filter(({ command }) => ![REPLY_COMMAND, DONE_COMMAND].includes(command)).map(toButton),

@@ -9,13 +9,14 @@ import type { MentionState } from '../../../core/model/protocol/responses';
 import { getPersonName, RESERVED_NAMES } from '../../../core/model/protocol/roles';
 import { indexUsers } from '../../state/user-rows';
 import { type LogLine, parseStoredEntry, streamLines } from '../../store/log-reader';
+import { findTeamMentionStart } from '../../upgrade/team-mentions';
 import type { IndexService } from '../../web-data/index-service';
 import type { AdminResponse } from '../access/people-admin';
 import type { Identity } from '../common/authenticator';
 import type { HubContext } from '../common/hub-context';
 import type { Feed } from '../entries/feed';
 import { createLineFilter } from '../entries/line-filter';
-import { canBeMentioned } from './mention-names';
+import { findUserList, getMentionDirectory } from './mention-names';
 
 export type UserContext = Pick<HubContext, 'auth' | 'engine'>;
 
@@ -46,12 +47,18 @@ export function findMentionState(context: UserContext, caller: Identity): Mentio
   const name = findUserName(context, caller);
   if (name === undefined) return undefined;
   const { table } = context.engine.clients;
-  const isUser = (otherName: string): boolean => {
-    const user = indexUsers(table).get(otherName);
-    return user !== undefined && canBeMentioned(user);
+  const { users, teams, digest } = getMentionDirectory(table);
+  const since = findTeamMentionStart(table);
+  const teamNames = [...teams].filter(([, members]) => members.has(name)).map(([team]) => team);
+  const mayListUsers = findUserList(table, context.auth.getReadFilter(caller)) !== undefined;
+  return {
+    names: listNamesOf(name, (otherName) => users.has(otherName)),
+    teams: since === undefined ? undefined : { names: teamNames, since },
+    // A writer is told more than a reader.
+    users_digest: mayListUsers ? `${digest} ${caller.role}` : undefined,
+    done: NOTHING_DONE,
+    positions_digest: context.engine.positions.of(name).digest,
   };
-  const positions_digest = context.engine.positions.of(name).digest;
-  return { names: listNamesOf(name, isUser), done: NOTHING_DONE, positions_digest };
 }
 
 /** A user's projects are those that their machines have connected. */
@@ -61,7 +68,13 @@ export function findRecipient(context: UserContext, caller: Identity): Recipient
   if (name === undefined || state === undefined) return undefined;
   const { clients = [] } = indexUsers(context.engine.clients.table).get(name) ?? {};
   const positions = context.engine.positions.of(name).list();
-  return { client: name, names: state.names, positions, projects: clients.map(({ project }) => project) };
+  return {
+    client: name,
+    names: state.names,
+    teams: state.teams,
+    positions,
+    projects: clients.map(({ project }) => project),
+  };
 }
 
 /**

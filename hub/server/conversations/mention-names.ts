@@ -1,9 +1,13 @@
 /** Knows whom a text can mention, and which of those users can read it. */
 
 import { HubError } from '../../../core/base/errors';
-import type { EntryName } from '../../../core/model/entry/entry';
-import { canRead, type ReadFilter, toReadFilter } from '../../../core/model/protocol/read-access';
+import { sha256Hex } from '../../../core/machine/files/sha256';
+import type { EntryName, EntryType } from '../../../core/model/entry/entry';
+import { EVERYONE, listNamesOf } from '../../../core/model/entry/mentions';
+import type { UserList } from '../../../core/model/lifecycle/asked-users';
+import { canRead, type ReadFilter, type ReadLimits, toReadFilter } from '../../../core/model/protocol/read-access';
 import { includesRole } from '../../../core/model/protocol/roles';
+import type { ClientTable } from '../../state/client-table';
 import type { ClientRecord } from '../../state/records';
 import { indexUsers, type UserRows } from '../../state/user-rows';
 import { hasExpired, type Identity } from '../common/authenticator';
@@ -31,33 +35,81 @@ function listReadFilters({ person, clients }: UserRows): ReadFilter[] {
 export const canUserRead = (user: UserRows, entry: Omit<EntryName, 'id'>): boolean =>
   listReadFilters(user).some((filter) => canRead(filter, entry));
 
-interface UserNames {
-  /** In alphabetical order. */
-  readonly names: readonly string[];
+const hasLimits = ({ types, origins }: ReadFilter): boolean => types !== undefined || origins !== undefined;
+
+const toReadLimits = ({ types, origins }: ReadFilter): ReadLimits => ({
+  types: types && ([...types] as EntryType[]),
+  origins: origins && [...origins],
+});
+
+/** Whom each name after an `@` mentions. */
+interface MentionDirectory {
+  readonly users: ReadonlyMap<string, UserRows>;
+  /** The users of each whole or first name. */
+  readonly usersByName: ReadonlyMap<string, readonly string[]>;
+  /** The users of each project that isn't named like a user, and those of `everyone`. */
+  readonly teams: ReadonlyMap<string, ReadonlySet<string>>;
+  readonly list: UserList;
+  readonly digest: string;
+}
+
+function buildDirectory(table: ClientTable): MentionDirectory {
+  const users = new Map([...indexUsers(table)].filter(([, user]) => canBeMentioned(user)));
+  const usersByName = new Map<string, string[]>();
+  const teams = new Map([[EVERYONE, new Set(users.keys())]]);
+  const limits: NonNullable<UserList['limits']>[number][] = [];
+  for (const [name, user] of users) {
+    for (const mention of listNamesOf(name, (otherName) => users.has(otherName)))
+      usersByName.set(mention, [...(usersByName.get(mention) ?? []), name]);
+    for (const { project } of user.clients.filter((client) => isActive(client) && client.is_guest !== true))
+      teams.set(project, (teams.get(project) ?? new Set()).add(name));
+    const filters = listReadFilters(user);
+    if (filters.every(hasLimits)) limits.push({ name, reads: filters.map(toReadLimits) });
+  }
+
+  for (const name of usersByName.keys()) teams.delete(name);
+  const list = { names: [...users.keys()].sort(), limits };
+  return { users, usersByName, teams, list, digest: sha256Hex(JSON.stringify(list)).slice(0, 16) };
+}
+
+/** Every session asks, and a table is immutable. */
+const directories = new WeakMap<ClientTable, MentionDirectory>();
+
+export function getMentionDirectory(table: ClientTable): MentionDirectory {
+  const directory = directories.get(table) ?? buildDirectory(table);
+  directories.set(table, directory);
+  return directory;
+}
+
+/** @returns undefined for a reader with read limits. The names would tell them who works on the hidden projects. */
+export const findUserList = (table: ClientTable, reader: ReadFilter): UserList | undefined =>
+  hasLimits(reader) ? undefined : getMentionDirectory(table).list;
+
+interface UserNames extends UserList {
+  readonly teams: readonly string[];
   readonly without_access?: readonly string[];
 }
 
 /**
  * @param entry asks which of the users can't read an entry of this project and type
- * @throws HubError `forbidden` if the caller has read limits or awaits approval. The names would tell such a caller who
- * works on the projects that are hidden from them.
+ * @throws HubError `forbidden` if the caller has read limits or awaits approval
  */
 export function listUserNames(
   { auth, engine }: HubContext,
   caller: Identity,
   entry: Omit<EntryName, 'id'> | undefined,
 ): UserNames {
-  const filter = auth.getReadFilter(caller);
-  if (filter.types !== undefined || filter.origins !== undefined) {
+  const { table } = engine.clients;
+  const list = findUserList(table, auth.getReadFilter(caller));
+  if (list === undefined)
     throw new HubError('forbidden', 'Only an approved user without read limits can list the names of users.');
-  }
 
-  const users = [...indexUsers(engine.clients.table)].filter(([, user]) => canBeMentioned(user));
-  const names = users.map(([name]) => name).sort();
-  if (entry === undefined) return { names };
+  const { users, teams } = getMentionDirectory(table);
+  const names = { names: list.names, teams: [...teams.keys()].sort() };
+  const isWriter = includesRole(caller.role, 'writer');
+  if (entry === undefined) return isWriter ? { ...names, limits: list.limits } : names;
 
-  if (!includesRole(caller.role, 'writer'))
-    throw new HubError('forbidden', 'Only a writer can ask who can read an entry.');
-  const excludedUsers = users.filter(([, user]) => !canUserRead(user, entry));
-  return { names, without_access: excludedUsers.map(([name]) => name).sort() };
+  if (!isWriter) throw new HubError('forbidden', 'Only a writer can ask who can read an entry.');
+  const excludedUsers = [...users].filter(([, user]) => !canUserRead(user, entry));
+  return { ...names, without_access: excludedUsers.map(([name]) => name).sort() };
 }

@@ -113,7 +113,7 @@ export class EntryMarker {
   /** @throws HubError see {@link storeReply} */
   async reply(version: EntryName, input: NewReply, identity: Identity): ReturnType<typeof storeReply> {
     const { audit } = this.context;
-    const reply = { ...input, text: parseReplyText(input.text) };
+    const reply = { ...input, text: parseReplyText(input.text, input.stance) };
     const actor = getAuditName(identity);
     const store = () => storeReply(this.toNoteContext(identity), version, reply);
     const result = await this.userQueue.run(actor, store);

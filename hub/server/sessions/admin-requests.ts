@@ -82,9 +82,9 @@ export const ADMIN_REQUESTS: { readonly [K in AdminRequestKind]: AdminRequestRul
   reply: {
     permissions: WRITERS,
     cost: 5,
-    handle: async ({ entryMarker }, { to, text, format, note_id }, caller) => ({
+    handle: async ({ entryMarker }, { to, text, format, stance, note_id }, caller) => ({
       kind: 'replied',
-      ...(await entryMarker.reply(to, { text, format, note_id }, caller)),
+      ...(await entryMarker.reply(to, { text, format, stance, note_id }, caller)),
     }),
   },
   notes_check: {

@@ -28,7 +28,20 @@ export function EntryIndex({ title, rows, openNumber, isArchived, ...props }: En
       <h2>{title}</h2>
       <ul>
         {rows.map(
-          ({ sequence, number, label, title: name, stage, date, successor, held, doubt, rejection, summary }) => (
+          ({
+            sequence,
+            number,
+            label,
+            title: name,
+            stage,
+            date,
+            successor,
+            held,
+            doubt,
+            rejection,
+            summary,
+            state,
+          }) => (
             <li key={sequence}>
               <Link
                 href={entryHref(sequence)}
@@ -47,7 +60,9 @@ export function EntryIndex({ title, rows, openNumber, isArchived, ...props }: En
                   )}
                 </bdi>
                 <small>
-                  {successor === undefined ? getStageName(stage, isArchived, rejection) : `Replaced by ${successor}`}
+                  {successor === undefined
+                    ? capitalize(state ?? getStageName(stage, isArchived, rejection))
+                    : `Replaced by ${successor}`}
                 </small>
                 <time dateTime={date}>{formatFullDay(date)}</time>
                 {summary && <p dir="auto">{summary}</p>}

@@ -1,11 +1,10 @@
 /** An entry in the timeline or in search results. */
 
 import type { JSX } from 'preact';
-import { describeReplyCount } from '../../../core/model/entry/notes';
+import { listReplyCount } from '../../../core/model/entry/notes';
 import type { EntryRow } from '../../../core/model/protocol/web-api';
 import * as state from '../state/state';
 import { formatShortDate, getWrittenTime, Highlighted, Icon, KindIcon, Link, Passage } from './components';
-import { describeStage } from './stage-label';
 
 export function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSearch: boolean }): JSX.Element {
   const { sequence, kind, origin, received_at, updated, stage = 'current', title, passage, warnings } = row;
@@ -20,6 +19,9 @@ export function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSear
   // An obsolete entry shows why it is obsolete, except in search results, which show the matching passage.
   const reason = isSearch || stage !== 'obsolete' || row.reason === undefined ? undefined : [row.reason];
   const time = newsTime ?? getWrittenTime(row);
+  // A row that isn't listed for its news says when the text has changed.
+  const editLabel = updated && stage !== 'obsolete' ? `updated ${formatShortDate(received_at)}` : undefined;
+  const changeLabel = newsTime === undefined ? editLabel : row.news_label;
 
   return (
     <li>
@@ -34,13 +36,10 @@ export function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSear
         </span>
         <time dateTime={time}>{formatShortDate(time)}</time>
         <span class="passage">
-          <b>{row.label === undefined ? origin : `${origin}/${row.label}`}</b>{' '}
-          {stage === 'current' ? null : <i>{describeStage(row)}</i>} {row.archived ? <i>archived</i> : null}{' '}
-          {row.via === 'meaning' ? <i>related</i> : null}{' '}
-          {updated && stage !== 'obsolete' ? (
-            <i>updated{newsTime === undefined ? ` ${formatShortDate(received_at)}` : ''}</i>
-          ) : null}{' '}
-          {row.reply_count === undefined ? null : <i>{describeReplyCount(row.reply_count)}</i>}{' '}
+          <b>{row.label === undefined ? origin : `${origin}/${row.label}`}</b> {row.state && <i>{row.state}</i>}{' '}
+          {row.archived ? <i>archived</i> : null} {row.via === 'meaning' ? <i>related</i> : null}{' '}
+          {changeLabel && <i>{changeLabel}</i>}{' '}
+          {row.reply_count === undefined ? null : <i>{listReplyCount(row).join(', ')}</i>}{' '}
           <Highlighted text={row.summary ?? reason ?? passage} />
         </span>
         {row.summary === undefined ? null : <Passage text={passage} />}

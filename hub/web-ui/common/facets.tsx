@@ -27,6 +27,7 @@ export function Facets(): JSX.Element {
   const activeFilters = state.filters.value;
   if (!list || state.screen.value !== 'entries') return <></>;
 
+  const taskCount = state.forYou.value?.tasks.length ?? 0;
   const projects = countByProject(list);
   const visibleProjects = projects.slice(0, isExpanded.value ? undefined : MAX_COLLAPSED_PROJECTS);
 
@@ -59,6 +60,15 @@ export function Facets(): JSX.Element {
       <ul>
         {list.kinds.map(([kind, count]) => renderFacet('type', kind, count, getKindInfo(kind).plural, kind))}
         {(list.guide_total ?? 0) > 0 && renderFacet('type', 'guide', list.guide_total ?? 0, 'Guides', 'guide')}
+        {taskCount > 0 && (
+          <li>
+            <Link href={state.TASKS_HREF}>
+              <Icon name="task" />
+              <span>My tasks</span>
+              <small>{formatNumber(taskCount)}</small>
+            </Link>
+          </li>
+        )}
       </ul>
       <h2>Project</h2>
       <ul>

@@ -34,7 +34,6 @@ import { OperatorActions } from '../common/dialogs';
 import { Row } from '../common/entry-row';
 import { FacetMenu } from '../common/facets';
 import { MarkdownSource, PagePane } from '../common/page-pane';
-import { describeStage } from '../common/stage-label';
 import { FolderPane } from '../guides/guide-folder';
 import { GuidePane, GuideResult } from '../guides/guides';
 import { ForYouSection } from '../inbox/for-you';
@@ -320,8 +319,7 @@ function Details({ entry }: { readonly entry: EntryDetail }): JSX.Element {
 }
 
 function describeOther(entry: EntryLink): string {
-  const { stage = 'current' } = entry;
-  const stagePrefix = stage === 'current' ? '' : `${describeStage(entry)} · `;
+  const stagePrefix = entry.state === undefined ? '' : `${entry.state} · `;
   return stagePrefix + formatShortDate(getWrittenTime(entry));
 }
 
@@ -343,7 +341,7 @@ const OpenEntry = ({ entry }: { readonly entry: EntryDetail }): JSX.Element => (
 function Actions({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   // A record that opens at a search passage has its notices scrolled out of view, so the bar repeats the main one.
   let caveat: string | undefined;
-  if (state.passageLine.value > 0) caveat = entry.stage === 'current' ? entry.warnings[0]?.label : describeStage(entry);
+  if (state.passageLine.value > 0) caveat = entry.state ?? entry.warnings[0]?.label;
   return (
     <>
       <span class="kind">

@@ -3,6 +3,7 @@
 import type { JSX, RenderableProps } from 'preact';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { entryKey } from '../../../core/model/entry/entry';
+import { describeTally, listStances } from '../../../core/model/entry/tally';
 import type { EntryDetail } from '../../../core/model/protocol/web-api';
 import { Article } from '../../../core/reading/components/article';
 import { useSectionScrolling } from '../common/text-anchors';
@@ -36,7 +37,7 @@ export function EntryArticle({ entry, children }: RenderableProps<{ readonly ent
   const href = state.entryHref(entry.sequence);
   // The entry is loaded again whenever anyone shares anything, and its text rarely changes with that.
   const textKey = useMemo(
-    () => JSON.stringify({ ...entry, last: 0, others: [], conversation: [], reply_count: 0 }),
+    () => JSON.stringify({ ...entry, last: 0, others: [], conversation: [], reply_count: 0, tally: 0 }),
     [entry],
   );
   const text = useMemo(() => {
@@ -59,7 +60,9 @@ export function EntryArticle({ entry, children }: RenderableProps<{ readonly ent
     ...remarks,
     key,
     replyCount: entry.reply_count,
-    question: row?.name === undefined ? undefined : row.summary,
+    tally: describeTally(entry.tally),
+    stances: entry.replaced_by === undefined ? listStances(entry) : [],
+    question: row?.name === undefined || row.mentions.length === 0 ? undefined : row.summary,
     noReplyReason: entry.flags.includes('hidden') || !user ? [] : NO_REPLY_REASONS[user.replies],
   };
   const host = {

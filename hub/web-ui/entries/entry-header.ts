@@ -5,11 +5,10 @@ import type { RelatedEntry } from '../../../core/model/entry/stage';
 import { listCredits } from '../../../core/model/entry/stage-notes';
 import { toLatestVersionPath } from '../../../core/model/protocol/entry-link';
 import type { EntryDetail } from '../../../core/model/protocol/web-api';
-import { buildNotices } from '../../../core/reading/page/notices';
+import { buildNotices, getStageTone } from '../../../core/reading/page/notices';
 import { buildHref, type PageHeader, type PageSection, type PageStatus } from '../../../core/reading/page/page-data';
 import { element, type PageNode } from '../../../core/reading/page/tree';
 import { formatFullDay, getWrittenTime } from '../common/components';
-import { describeStage } from '../common/stage-label';
 import * as state from '../state/state';
 import { buildEntryHref } from '../text/text-links';
 
@@ -35,7 +34,7 @@ function chooseStatus(entry: EntryDetail): PageStatus | undefined {
   const isOwnWord = stage === 'obsolete' && entry.authors === undefined && !STANDARD_STATUS.test(entry.status ?? '');
   const label = hasStageNotice && !isOwnWord ? undefined : getShortStatus(entry);
   if (label === undefined) return undefined;
-  return { label, tone: stage === 'current' || stage === 'obsolete' ? stage : 'uncertain' };
+  return { label, tone: getStageTone(stage ?? 'draft') };
 }
 
 const buildRelatedHref = ({ number = 0, title }: RelatedEntry): PageNode =>
@@ -56,6 +55,7 @@ function describeState(entry: EntryDetail): Pick<PageHeader, 'caveat' | 'notices
   const { caveat, notices } = buildNotices({
     stage: newerVersion === undefined ? entry.stage : newerStage,
     rejection: entry.rejection,
+    outcome: entry.authors === undefined ? undefined : entry.outcome,
     isSuccessorRetired: entry.successor_retired,
     finished: entry.finished,
     successor,
@@ -65,7 +65,7 @@ function describeState(entry: EntryDetail): Pick<PageHeader, 'caveat' | 'notices
   });
   if (newerVersion === undefined) return { caveat, notices };
 
-  const ending = newerVersion.stage === 'obsolete' ? `, in which it is ${describeStage(newerVersion)}` : '';
+  const ending = newerVersion.stage === 'obsolete' ? `, in which it is ${newerVersion.state}` : '';
   const newerNotice = [`There is a newer version${ending}: `, buildEntryHref(newerVersion)];
   return caveat === undefined ? { caveat: newerNotice, notices } : { caveat, notices: [newerNotice, ...notices] };
 }

@@ -4,6 +4,7 @@
 
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
+import { listTallyCounts } from '../../../core/model/entry/tally';
 import type { OverviewRow } from '../../../core/model/protocol/web-api';
 import { EntryBrief, type EntryBriefProps, getWrittenTime, formatNumber, formatShortDate } from '../common/components';
 import { CloseButton, Dialog } from '../common/dialogs';
@@ -13,10 +14,11 @@ const MAX_COLLAPSED_ROWS = 4;
 
 function CollapsibleRows({ entries: rows, renderDetails }: EntryBriefProps<OverviewRow>): JSX.Element {
   const isExpanded = useSignal(false);
+  const shownRows = isExpanded.value ? rows : rows.filter(({ quiet }) => !quiet).slice(0, MAX_COLLAPSED_ROWS);
   return (
     <>
-      <EntryBrief entries={isExpanded.value ? rows : rows.slice(0, MAX_COLLAPSED_ROWS)} renderDetails={renderDetails} />
-      {isExpanded.value || rows.length <= MAX_COLLAPSED_ROWS ? null : (
+      <EntryBrief entries={shownRows} renderDetails={renderDetails} />
+      {shownRows.length === rows.length ? null : (
         <button type="button" class="more" onClick={() => (isExpanded.value = true)}>
           Show all {formatNumber(rows.length)}
         </button>
@@ -28,7 +30,7 @@ function CollapsibleRows({ entries: rows, renderDetails }: EntryBriefProps<Overv
 function describeRow(row: OverviewRow): JSX.Element {
   const { origin, label, news_at: newsTime, note } = row;
   const name = label === undefined ? origin : `${origin}/${label}`;
-  const parts = [name, formatShortDate(newsTime ?? getWrittenTime(row)), note];
+  const parts = [name, formatShortDate(newsTime ?? getWrittenTime(row)), note, ...listTallyCounts(row.tally)];
   return <bdi>{parts.filter(Boolean).join(' · ')}</bdi>;
 }
 

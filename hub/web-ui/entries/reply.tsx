@@ -35,7 +35,7 @@ async function describeMentions({ origin, type }: EntryDetail, text: string): Pr
   }
 }
 
-const attempts = new Map<string, { readonly text: string; readonly id: string }>();
+const attempts = new Map<string, { readonly words: string; readonly id: string }>();
 
 /** @param key the conversation's */
 export function createReplyHost(entry: EntryDetail, key: string): ReplyHost {
@@ -43,14 +43,18 @@ export function createReplyHost(entry: EntryDetail, key: string): ReplyHost {
   return {
     loadDraft: () => Promise.resolve({ text: sessionStorage.getItem(draftKey) ?? '' }),
     saveDraft: (text) => sessionStorage.setItem(draftKey, text),
-    listUsers: async () => (await state.sendUserRequest('user_names', {})).names,
-    async send(text) {
+    async listUsers() {
+      const { names, teams = [] } = await state.sendUserRequest('user_names', {});
+      return [...names, ...teams];
+    },
+    async send(text, stance) {
       const { origin, type, id } = entry;
       // A reply may arrive although its request fails, so the next attempt has the same ID.
       const attempt = attempts.get(draftKey);
-      const note_id = attempt?.text === text ? attempt.id : toNoteId(crypto.randomUUID());
-      attempts.set(draftKey, { text, id: note_id });
-      await state.sendUserRequest('reply', { to: { origin, type, id }, text, format: 'markdown', note_id });
+      const words = `${stance} ${text}`;
+      const note_id = attempt?.words === words ? attempt.id : toNoteId(crypto.randomUUID());
+      attempts.set(draftKey, { words, id: note_id });
+      await state.sendUserRequest('reply', { to: { origin, type, id }, text, format: 'markdown', stance, note_id });
       attempts.delete(draftKey);
       // The reader may leave before the box has cleared itself.
       if (sessionStorage.getItem(draftKey) === text) sessionStorage.removeItem(draftKey);

@@ -6,15 +6,16 @@ import { getErrorMessage } from '../../../core/base/errors';
 import { formatKindAndName } from '../../../core/model/entry/entry-name';
 import { listMentions } from '../../../core/model/entry/mentions';
 import { UNDO_MS } from '../../../core/model/entry/positions';
+import { listTallyCounts } from '../../../core/model/entry/tally';
 import { capitalize } from '../../../core/model/fields/labels';
 import type { ForYouRow } from '../../../core/model/protocol/web-api';
 import { Card } from '../../../core/reading/components/card';
 import { markMentions } from '../../../core/reading/page/mark-mentions';
+import { getStageTone } from '../../../core/reading/page/notices';
 import type { CardData } from '../../../core/reading/page/page-data';
 import { element, type PageNode } from '../../../core/reading/page/tree';
-import { formatShortDate } from '../common/components';
+import { EntryBrief, formatShortDate, getWrittenTime, Link } from '../common/components';
 import { CloseButton, Dialog } from '../common/dialogs';
-import { describeStage } from '../common/stage-label';
 import * as state from '../state/state';
 import { takeReadMarks } from '../upgrade/read-marks';
 
@@ -114,13 +115,20 @@ function toCard(row: ForYouRow): CardData {
   const label = `${isDone ? 'Undo Done' : 'Done'} with ${entry.title}`;
   const canMarkDone = mentions.length > 0 && state.currentUser.value?.replies !== 'old_session';
   const hasOnlyFlag = mentions.length === 0 && !row.unread;
-  const tone = entry.stage === 'obsolete' ? 'obsolete' : 'uncertain';
   return {
     href: state.entryPage(entry.sequence) + (state.screen.value === 'for-you' ? '?list=for-you' : ''),
     quote: hasOnlyFlag ? undefined : element(isDone ? 'del' : 'span', {}, buildQuote(row)),
     title: entry.title,
-    status: entry.stage === 'current' ? undefined : { label: capitalize(describeStage(entry)), tone },
-    facts: [formatKindAndName(entry.kind, { label: entry.label }), origin, formatShortDate(at)],
+    status:
+      entry.state === undefined
+        ? undefined
+        : { label: capitalize(entry.state), tone: getStageTone(entry.stage ?? 'draft') },
+    facts: [
+      formatKindAndName(entry.kind, { label: entry.label }),
+      origin,
+      formatShortDate(at),
+      ...listTallyCounts(entry.tally),
+    ],
     notices: flag === undefined || flag.sequence === row.note ? [] : [buildQuote(flag)],
     tools: canMarkDone ? [{ title: isDone ? 'Undo' : 'Done', label, action: 'done' }] : [],
   };
@@ -161,13 +169,37 @@ function summarize(): string {
   return state.forYou.value === undefined ? '' : 'Nothing is waiting. Mentions and replies for you appear here.';
 }
 
-export const ForYouScreen = (): JSX.Element => (
-  <main class="wide-screen">
-    <h1 id="for-you" tabIndex={-1}>
-      For you
-    </h1>
-    <p class="summary">{summarize()}</p>
-    <h2 class="unseen">Questions and replies</h2>
-    <Items />
-  </main>
-);
+function TaskScreen(): JSX.Element {
+  const tasks = state.forYou.value?.tasks;
+  return (
+    <main class="wide-screen">
+      <h1 id="for-you" tabIndex={-1}>
+        My tasks
+      </h1>
+      <p class="summary">
+        {tasks?.length === 0 ? 'No open task mentions you.' : 'The open tasks of all projects that mention you.'}
+      </p>
+      <EntryBrief
+        entries={tasks ?? []}
+        renderDetails={(task) => `${task.origin} · ${formatShortDate(getWrittenTime(task))}`}
+      />
+    </main>
+  );
+}
+
+export function ForYouScreen(): JSX.Element {
+  if (state.currentUrl.value.searchParams.get('list') === 'tasks') return <TaskScreen />;
+  const taskCount = state.forYou.value?.tasks.length ?? 0;
+  return (
+    <main class="wide-screen">
+      <h1 id="for-you" tabIndex={-1}>
+        For you
+      </h1>
+      <p class="summary">
+        {summarize()} {taskCount > 0 && <Link href={state.TASKS_HREF}>My tasks ({taskCount})</Link>}
+      </p>
+      <h2 class="unseen">Questions and replies</h2>
+      <Items />
+    </main>
+  );
+}

@@ -23,9 +23,7 @@ type Section = readonly [title: string, rows: readonly IndexRow[]];
 const STAGES: readonly Stage[] = ['current', 'proposed', 'draft', 'obsolete'];
 const getStageFilter = (): Stage | undefined => STAGES.find((stage) => stage === state.stageFilter.value);
 
-/** A draft of a decision is a proposal that is still on its branch. */
-const isProposal = ({ stage, kind }: IndexRow): boolean =>
-  stage === 'proposed' || (stage === 'draft' && kind === 'decision');
+const isProposal = ({ stage, state: label = stage }: IndexRow): boolean => label === 'proposed';
 
 /**
  * Whether folders number their records separately, as the services in one repository may. That shows when two folders

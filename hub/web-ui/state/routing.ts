@@ -108,6 +108,7 @@ export const entryHref = (sequence: number): string => pageHref(entryPage(sequen
 /** Whether the URL names an entry or a guide. */
 export const isPageOpen = computed(() => selectedSequence.value > 0 || currentUrl.value.pathname.startsWith('/g/'));
 
+export const TASKS_HREF = '/for-you?list=tasks';
 export const TIMELINE_HREF = '/?list=all';
 /** Whether this is the first screen, which has no search, no filter and nothing open. */
 export const isStart = computed(

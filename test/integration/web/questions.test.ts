@@ -92,6 +92,44 @@ describe('a question on a long entry, in a browser', function () {
     await look(page, 'retired');
   });
 
+  it('takes an agreement and an objection on a phone, and shows the tally and the outcome', async () => {
+    const page = await signIn('pia', PHONE);
+    const fields = ['--status', 'Proposed', '--id', 'carrier', '--share'];
+    await ada.print('add', 'decision', 'Add a carrier', '-m', `${LONG_TEXT}Agreed, @pia?`, ...fields);
+    await page.getByText('Agreed, @pia').click();
+    await page.locator('.tally', { hasText: 'Waiting for: pia' }).waitFor();
+    await look(page, 'proposal');
+    await page.locator('.question').getByRole('button', { name: 'Object…' }).click();
+    await page.getByRole('textbox', { name: 'Your objection' }).fill('It doubles the formats.');
+    await look(page, 'objection');
+    await page.getByRole('button', { name: 'Send Objection' }).click();
+    await page.locator('.tally', { hasText: /^Objects: pia$/ }).waitFor();
+    await page.getByRole('button', { name: 'Agree' }).click();
+    await page.locator('.tally', { hasText: /^Agreed: pia$/ }).waitFor();
+    await look(page, 'agreed');
+
+    await page.goto(new URL('/for-you', page.url()).href);
+    await ada.print('accept', 'carrier', '-m', 'Billing moves last.');
+    await page.locator('.item', { hasText: 'Accepted by ada: Billing moves last. Agreed: pia.' }).waitFor();
+    await look(page, 'result');
+    await page.context().close();
+  });
+
+  it("lists the user's tasks, and finishes one", async () => {
+    const page = await signIn('quin');
+    await ada.print('add', 'task', '@quin rotate the key', '--share');
+    await page.getByRole('link', { name: 'My tasks' }).click();
+    await page.getByRole('heading', { name: 'My tasks' }).waitFor();
+    await look(page, 'tasks');
+    await page.getByRole('link', { name: 'rotate the key' }).click();
+    await page.getByRole('button', { name: 'Mark as Done' }).click();
+    await page.locator('.notice', { hasText: 'Done by quin, not ticked in shop yet.' }).waitFor();
+    await page.getByRole('button', { name: 'Reopen' }).waitFor();
+    await page.goBack();
+    await page.getByText('No open task mentions you.').waitFor();
+    await page.context().close();
+  });
+
   it('opens a search result at its reply, and states the limit before sending', async () => {
     const page = await signIn('ola');
     await ada.print('reply', await share(), 'The ocelot team objects.');

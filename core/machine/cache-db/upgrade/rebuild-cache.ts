@@ -107,6 +107,8 @@ export function rebuildCache(sql: Sqlite, version: number, statements: string): 
     const columns = sql.all('select name from pragma_table_info(?)', table).map(({ name }) => name);
     if (columns.length > 0 && !columns.includes('is_resent'))
       sql.exec(`alter table ${table} add column is_resent integer`);
+    if (table === 'replies' && columns.length > 0 && !columns.includes('stance'))
+      sql.exec('alter table replies add column stance text; alter table replies add column outdated_by integer');
   }
   sql.exec(statements);
 

@@ -11,7 +11,6 @@ import { loadEntryPage } from '../../../../extension/feed/entries/entry-page';
 import { FeedModel } from '../../../../extension/feed/model/feed-model';
 import { loadFeedPage } from '../../../../extension/feed/model/feed-page';
 import { layOutEntry } from '../../../../extension/feed/pages/page-layout';
-import { describeStage } from '../../../../hub/web-ui/common/stage-label';
 import { type AgentClient, connectAgent, startAgent } from '../../../support/agent-client';
 import { commit, git } from '../../../support/git';
 import { hubCommand } from '../../../support/hub-log';
@@ -332,9 +331,7 @@ describe('the same entries on every surface', () => {
       Promise.all(IDS.map(async (id) => getHeading(await read(numbers.get(id) ?? assert.fail(id)))));
     const readWebLabels = async (): Promise<string[]> => {
       const { rows } = (await page.get('/v1/entries?project=depot')).body as EntryList;
-      return IDS.map((id) =>
-        describeStage(rows.find((row) => JSON.stringify(row.title).includes(id)) ?? assert.fail(id)),
-      );
+      return IDS.map((id) => rows.find((row) => JSON.stringify(row.title).includes(id))?.state);
     };
 
     const LIST = ['list', '--project', 'depot'];

@@ -28,8 +28,8 @@ const STATUS_LABELS =
     .flatMap(listSpellings);
 
 const CHANGES = [
-  ['Accepted', buildRetiredFields('2026-03-20', 'Too slow').status, 'past'],
-  ['Proposed', buildRetiredFields('2026-03-20', '', { id: 'next', title: 'Use events' }).status, 'past'],
+  ['Accepted', buildRetiredFields('', '2026-03-20', 'Too slow').status, 'past'],
+  ['Proposed', buildRetiredFields('', '2026-03-20', '', { id: 'next', title: 'Use events' }).status, 'past'],
   ['Accepted', REMOVED_STATUS, 'past'],
   ['Proposed', 'Accepted', 'holds'],
   ['Retired on 2026-03-20', 'Accepted', 'holds'],

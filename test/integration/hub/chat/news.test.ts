@@ -121,6 +121,37 @@ describe('the news in a chat', () => {
     assert.deepEqual((await readNews()).lines, ['Decision: Host fonts · web · merged by bob']);
   });
 
+  it('has a proposal, its answers and its result once each, and a plain draft only when it is merged', async () => {
+    startBranch(bob, 'icons');
+    await share(bob, 'decision', 'icons', 'Draw icons', '--status', 'Proposed');
+    await share(bob, 'learning', 'sizes', 'Sizes differ');
+    assert.deepEqual((await readNews()).lines, ['Decision: Draw icons · web · proposed by bob']);
+    await ada.print('reply', 'web/icons', '--object', 'The walrus disagrees.');
+    await ada.print('reply', 'web/icons', '--agree');
+    await bob.print('accept', 'icons', '-m', 'Soon.');
+    assert.deepEqual((await readNews()).lines, [
+      'Decision: Draw icons · web · objected by ada · for @U0BOB',
+      'Decision: Draw icons · web · agreed by ada · for @U0BOB',
+    ]);
+    mergeBranch(bob);
+    await bob.print('sync');
+    assert.deepEqual((await readNews()).lines.toSorted(), [
+      'Decision: Draw icons · web · accepted by bob',
+      'Learning: Sizes differ · web · merged by bob',
+    ]);
+  });
+
+  it("pings a project's linked users, and nobody for @everyone", async () => {
+    await share(ada, 'decision', 'freeze', 'Freeze', '-m', 'No deploys, @web.');
+    await share(ada, 'task', 'all', 'Read it, @everyone');
+    const { lines, pings } = await readNews();
+    assert.deepEqual(lines, [
+      'Decision: Freeze · shop · shared by ada · for @U0BOB',
+      'Task: Read it, @everyone · shop · mention by ada',
+    ]);
+    assert.deepEqual(pings, ['U0BOB']);
+  });
+
   it('pings who is newly mentioned and may read the entry, and names those without a chat ID', async () => {
     await share(ada, 'decision', 'keys', 'Rotate keys', '-m', 'Ask @bob, @cy, @dee, @ada and @nobody.');
     assert.deepEqual((await readNews()).lines, ['Decision: Rotate keys · shop · shared by ada · for @U0BOB, cy']);

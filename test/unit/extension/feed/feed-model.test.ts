@@ -44,7 +44,7 @@ function entry(sequence: number, more: Partial<ReceivedView> = {}): ReceivedView
     tags: [],
     replacements: [],
     predecessors: [],
-    news: { sequence, at: received_at, client: more.client ?? 'bea@laptop', ids: [more.id ?? id] },
+    news: { event: 'shared', sequence, at: received_at, client: more.client ?? 'bea@laptop', ids: [more.id ?? id] },
     ...more,
   };
 }
@@ -84,7 +84,10 @@ function describeGroups(model: FeedModel, now = new Date()): string[] {
 
 function entryOnDay(sequence: number, day: number, origin: string): ReceivedView {
   const at = new Date(2026, 0, day, 12, 0, sequence).toISOString();
-  return entry(sequence, { origin, news: { sequence, at, client: 'bea@laptop', ids: [`id-${sequence}`] } });
+  return entry(sequence, {
+    origin,
+    news: { event: 'shared', sequence, at, client: 'bea@laptop', ids: [`id-${sequence}`] },
+  });
 }
 
 describe('feed model', () => {

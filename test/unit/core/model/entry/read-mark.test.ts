@@ -9,11 +9,11 @@ import {
 } from '../../../../../core/model/entry/read-mark';
 
 const TIME = '2020-01-01T00:00:00.000Z';
-const NEWS = { sequence: 11, at: TIME, client: 'bob@desk', ids: ['a'] };
+const NEWS = { event: 'shared' as const, sequence: 11, at: TIME, client: 'bob@desk', ids: ['a'] };
 
 function createEntry(fields: Partial<ArrivedEntry>): ArrivedEntry {
   const { id = 'a', client = 'bob@desk', sequence = 11 } = fields;
-  const news = { sequence, at: TIME, client, ids: [id] };
+  const news = { sequence, at: TIME, client, ids: [id], event: 'shared' as const };
   return { id, kind: 'decision', origin: 'billing', client, sequence, received_at: TIME, news, ...fields };
 }
 

@@ -24,7 +24,7 @@ const WORDS = String.raw`Use|cursors|(beta)|(web/other)|(two words)|a, b;|on 202
 const titles = fc.array(fc.constantFrom(...WORDS.split('|')), { minLength: 1, maxLength: 5 }).map((w) => w.join(' '));
 
 function write(type: EntryType, title?: string): string {
-  const { status = '' } = buildRetiredFields('2026-03-20', 'too slow', { id: 'new', title });
+  const { status = '' } = buildRetiredFields('', '2026-03-20', 'too slow', { id: 'new', title });
   const replaces = ['a', 'b'].map((id) => formatReference({ id, title })).join('; ');
   const base = { type, id: 'old', title: 'Page by offset', date: '2026-01-02-120000', body: 'Simple.', fields: {} };
   const input = addMetadataFields(base, { status: `${status}\n\nAccepted on 2024-01-05`, replaces });

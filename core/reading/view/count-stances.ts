@@ -1,0 +1,82 @@
+/** Works out what an entry's replies have said about it: who agrees and who objects, or who has done a task. */
+
+import { lazy } from '../../base/lazy';
+import { omitStatus } from '../../documents/records/writing/edit-status';
+import { getPersonName, type Stance } from '../../model/entry/entry';
+import { isBefore, type Place } from '../../model/entry/notes';
+import { getDeclaredStage } from '../../model/entry/status';
+import type { Tally, Voice } from '../../model/entry/tally';
+import { toSafeName } from '../../model/entry/untrusted-text';
+import { removeField } from '../../model/fields/edit';
+import { splitAtOutcome } from '../../model/fields/outcome';
+import { parseRecordContent } from '../../model/fields/record-content';
+import { removeReferenceTitles } from '../../model/fields/reference-titles';
+import type { Version } from '../../model/lifecycle/lifecycle';
+
+/** A reply that has a stance. */
+export interface StanceReply extends Place {
+  readonly client: string;
+  readonly stance: Stance;
+  /** The version that its writer has answered. */
+  readonly versionId: string;
+}
+
+const MAINTAINED_FIELDS = ['status', 'confirmed', 'not confirmed', 'questions'] as const;
+
+/** Leaves out line wrapping, and what ctx and Git maintain. Users don't agree to those. */
+function toWording(content: string, omitsOutcome = false): string {
+  const cut = (text: string): string => (omitsOutcome ? splitAtOutcome(text).before : text);
+  const record = parseRecordContent(content);
+  if (record !== undefined) return `${record.title} ${omitStatus(cut(record.document))}`.trim();
+  const text = MAINTAINED_FIELDS.reduce(removeField, removeReferenceTitles(content));
+  return cut(text).replaceAll(/\s+/g, ' ').trim();
+}
+
+/** Creates a test of whether a version says what any of these texts does, apart from an outcome. */
+function createWordingTest(contents: readonly string[]): (content: string) => boolean {
+  const getWordings = lazy(() => new Set(contents.flatMap((text) => [toWording(text), toWording(text, true)])));
+  // Most replies are on the very text, so the wordings are compared only on demand.
+  const results = new Map(contents.map((content) => [content, true]));
+  return (content) => {
+    if (!results.has(content)) results.set(content, getWordings().has(toWording(content)));
+    return results.get(content) === true;
+  };
+}
+
+/**
+ * @param replies oldest first
+ * @param contents the texts that count as the entry's present one
+ * @returns undefined if no user has agreed or objected
+ */
+export function countVoices(
+  replies: readonly StanceReply[],
+  versions: readonly Version[],
+  contents: readonly string[],
+): Tally | undefined {
+  const latestByUser = new Map<string, StanceReply>();
+  for (const reply of replies) {
+    if (reply.stance === 'agree' || reply.stance === 'object') latestByUser.set(getPersonName(reply.client), reply);
+  }
+  if (latestByUser.size === 0) return undefined;
+
+  const hasSameWording = createWordingTest(contents);
+  const agreed: Voice[] = [];
+  const objected: Voice[] = [];
+  for (const [user, { sequence, stance, versionId }] of latestByUser) {
+    const answered = versions.find(({ id }) => id === versionId);
+    const isCurrent = answered !== undefined && hasSameWording(answered.content);
+    const voice = { user: toSafeName(user), sequence, ...(!isCurrent && { earlier_text: true as const }) };
+    (stance === 'agree' ? agreed : objected).push(voice);
+  }
+  return { agreed, objected };
+}
+
+/** Finds the user who says that a task is done. Once its project has ticked it, only the file counts. */
+export function findFinisher(replies: readonly StanceReply[], versions: readonly Version[]): string | undefined {
+  const last = replies.findLast(({ stance }) => stance === 'done' || stance === 'reopen');
+  if (last?.stance !== 'done') return undefined;
+  const isLaterTick = (version: Version): boolean =>
+    getDeclaredStage(version) === 'obsolete' &&
+    isBefore(last, { sequence: version.sequence, at: version.received_at ?? '' });
+  return versions.some(isLaterTick) ? undefined : toSafeName(getPersonName(last.client));
+}
