@@ -4,11 +4,10 @@ import * as z from 'zod';
 import { HubError, onHubError } from '../../core/base/errors';
 import { getPersonName } from '../../core/model/entry/entry';
 import { toSingleLine } from '../../core/model/entry/untrusted-text';
-import { isWithin } from '../../core/model/protocol/read-access';
 import { findChat, updateChat } from '../engine/chat-store';
 import { updateSharedItem } from '../engine/shared-store';
 import { canBeMentioned } from '../server/conversations/mention-names';
-import { type Chat, type ChatSettings, parseChat, type StoredChat, toChatKey } from '../state/chats';
+import { type Chat, type ChatSettings, parseChat, type StoredChat, toChatKey, postsNoMore } from '../state/chats';
 import { indexUsers } from '../state/user-rows';
 import { type ChatContext, findNews } from './chat-context';
 import { formatLine, type Markup, type MessageLine } from './chat-format';
@@ -35,6 +34,8 @@ export const chatPreviewSchema = z.object({
   examples: z.array(z.string()),
   unknown_projects: z.array(z.string()),
   web_address: z.string().optional(),
+  /** Set instead if the hub has a certificate or a proxy, but only its own machine can open the address. */
+  local_web_address: z.string().optional(),
   /** Whether the hub has a chat with this name already. */
   replaces: z.boolean(),
 });
@@ -72,13 +73,14 @@ export class ChatAdmin {
       examples: news.slice(-MAX_EXAMPLES).map((item) => formatLine(toMessageLine(item, hub), PLAIN_MARKUP)),
       unknown_projects: settings.origins?.filter((project) => !projects.has(project)) ?? [],
       web_address: hub.webAddress,
+      local_web_address: hub.webAddress === undefined ? this.context.findTrustedOrigin() : undefined,
       replaces: findChat(engine, settings.name) !== undefined,
     };
   }
 
   async add(settings: ChatSettings): Promise<object> {
     const { engine, audit } = this.context;
-    const { name, kind, url, origins, types } = settings;
+    const { name, kind, url, origins, types, withText } = settings;
     parseWebhookUrl(url);
     if (this.poster.listChats().filter((chat) => chat.name !== name).length >= MAX_CHATS)
       throw new HubError('too_large', `A hub can have at most ${MAX_CHATS} chats.`);
@@ -92,8 +94,8 @@ export class ChatAdmin {
 
     await updateSharedItem(engine, toChatKey(name), (value): Chat => {
       const previous = parseChat(value);
-      // A new URL gets what the old one has missed. With wider limits, that could be from before the operator agreed.
-      const continues = previous !== undefined && previous.paused !== true && isWithin(settings, previous);
+      // A new URL gets what the old one has missed. With wider limits or text, that could be from before the operator agreed.
+      const continues = previous !== undefined && previous.paused !== true && postsNoMore(settings, previous);
       return {
         ...settings,
         users: previous?.kind === kind ? previous.users : [],
@@ -102,7 +104,13 @@ export class ChatAdmin {
         runner: engine.nodeId,
       };
     });
-    audit.note('chat_added', { chat: name, kind, projects: origins?.join() ?? 'all', types: types?.join() ?? 'all' });
+    audit.note('chat_added', {
+      chat: name,
+      kind,
+      projects: origins?.join() ?? 'all',
+      types: types?.join() ?? 'all',
+      ...(withText === true && { text: 'excerpts' }),
+    });
     return this.describe(name);
   }
 

@@ -12,6 +12,8 @@ import { type AddressedNews, addressNews } from './recipients';
 export interface ChatContext extends Pick<HubContext, 'engine' | 'hiddenEntries' | 'audit'> {
   readonly index: IndexService;
   readonly getLinkedHub: () => LinkedHub;
+  /** The web UI's origin if the hub has a certificate or a proxy, even if it is a local one. */
+  readonly findTrustedOrigin: () => string | undefined;
   /**
    * Waits until this node knows all that the others have stored, and has paused the chats if the database was restored.
    * @throws HubError
@@ -23,10 +25,10 @@ export interface ChatContext extends Pick<HubContext, 'engine' | 'hiddenEntries'
 /** @returns undefined until the index is complete */
 export async function findNews(
   { engine, hiddenEntries, index }: ChatContext,
-  chat: Pick<Chat, 'origins' | 'types' | 'users'>,
+  chat: Pick<Chat, 'origins' | 'types' | 'withText' | 'users'>,
   range: LogRange,
 ): Promise<AddressedNews[] | undefined> {
-  const news = await index.listChatNews(range, toReadFilter(chat));
+  const news = await index.listChatNews(range, toReadFilter(chat), chat.withText === true);
   // The correction of a retracted entry is new to readers. An edit of one that a restore has lost isn't.
   const isNew = ({ entry, missingId }: ChatNews): boolean =>
     missingId === undefined || hiddenEntries.isWithheld({ origin: entry.origin, id: missingId });

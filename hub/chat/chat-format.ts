@@ -18,6 +18,8 @@ export interface MessageLine {
   readonly recipients: readonly Recipient[];
   /** What to run instead of following a link. */
   readonly command?: string | undefined;
+  /** One line of the entry's or the reply's text, which is shown below. */
+  readonly excerpt?: string | undefined;
 }
 
 export interface ChatFormat {
@@ -30,7 +32,7 @@ export interface ChatFormat {
   readonly parseUserId: (text: string) => string | undefined;
   /** @returns the request's body, or undefined if it would be too large for the chat */
   readonly format: (lines: readonly MessageLine[]) => object | undefined;
-  /** Whether trying again can't help after a response with this HTTP status. */
+  /** Whether this HTTP status says that the webhook is wrong or gone. */
   readonly isPermanent: (status: number) => boolean;
 }
 
@@ -44,7 +46,8 @@ export interface Markup {
 
 export const SEPARATOR = ' · ';
 
-export function formatLine({ name, link, title, details, recipients, command }: MessageLine, markup: Markup): string {
+export function formatLine(line: MessageLine, markup: Markup): string {
+  const { name, link, title, details, recipients, command, excerpt } = line;
   let heading = link === undefined ? markup.text(name) : markup.link(name, link);
   if (title !== undefined) heading += `: ${markup.code(title)}`;
 
@@ -52,7 +55,8 @@ export function formatLine({ name, link, title, details, recipients, command }: 
   const users = recipients.map((user) => (user.id === undefined ? markup.text(user.name) : markup.ping(user.id)));
   if (users.length > 0) parts.push(`for ${users.join(', ')}`);
   if (command !== undefined) parts.push(markup.code(command));
-  return parts.join(SEPARATOR);
+  const text = parts.join(SEPARATOR);
+  return excerpt === undefined ? text : `${text}\n> ${markup.code(excerpt)}`;
 }
 
 /** Formats a list, unless there is only one line. */

@@ -5,7 +5,7 @@
 
 import { getErrorMessage, HubError } from '../../core/base/errors';
 import type { Cursor } from '../../core/model/protocol/log-line';
-import { updateChat } from '../engine/chat-store';
+import { updateChatAtOnce } from '../engine/chat-store';
 import { listChats, type StoredChat } from '../state/chats';
 import type { ClientTable } from '../state/client-table';
 import type { ChatContext } from './chat-context';
@@ -115,11 +115,13 @@ export class ChatPoster {
   private async attempt(chat: StoredChat, activity: Activity, end: Cursor | undefined): Promise<void> {
     try {
       if (activity.unsaved === undefined && end !== undefined) {
-        const outcome = await postNews(this.context, chat, end, this.signal);
+        const waitedMs = Math.round(performance.now() - activity.changedAtMs);
+        const outcome = await postNews(this.context, chat, end, waitedMs, this.signal);
         if (outcome === 'outdated') return;
         activity.unsaved = outcome;
       }
-      if (activity.unsaved !== undefined) await updateChat(this.context.engine, chat.name, activity.unsaved);
+      // Another node repeats the post unless it learns of the outcome soon.
+      if (activity.unsaved !== undefined) await updateChatAtOnce(this.context.engine, chat.name, activity.unsaved);
       activity.unsaved = undefined;
       activity.blocker = undefined;
     } catch (error) {

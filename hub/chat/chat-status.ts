@@ -10,6 +10,7 @@ export const chatStatusSchema = z.object({
   /** Absent for all. */
   projects: z.array(z.string()).readonly().optional(),
   types: z.array(z.string()).readonly().optional(),
+  with_text: z.boolean().optional(),
   users: z.array(z.object({ name: z.string(), id: z.string() })).readonly(),
   /** The hub retries a `failing` chat by itself. One that is `stopped` or `paused` waits for an operator. */
   state: z.enum(['ok', 'failing', 'stopped', 'paused']),
@@ -18,6 +19,8 @@ export const chatStatusSchema = z.object({
   last_post: z.string(),
   error: z.string().optional(),
   failing_since: z.string().optional(),
+  /** Set if a failing chat will stop, should it keep refusing posts. */
+  stops_in_minutes: z.int().optional(),
 });
 export type ChatStatus = Readonly<z.infer<typeof chatStatusSchema>>;
 
@@ -35,11 +38,13 @@ export function describeChat(chat: Chat, lastSequence: number, blocker: string |
     kind: chat.kind,
     projects: chat.origins,
     types: chat.types,
+    with_text: chat.withText,
     users: chat.users,
     state: findState(chat, blocker),
     behind: Math.max(0, lastSequence - chat.cursor.sequence),
     last_post: chat.postedAt,
     error: blocker ?? failure?.problem,
     failing_since: failure?.since,
+    stops_in_minutes: failure?.stopsInMs && Math.ceil(failure.stopsInMs / 60_000),
   };
 }

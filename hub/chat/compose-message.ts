@@ -3,6 +3,7 @@
 import { entryKey, getPersonName } from '../../core/model/entry/entry';
 import { isRepositoryClient, toSafeName } from '../../core/model/entry/untrusted-text';
 import { buildEntryLink, type LinkedHub } from '../../core/model/protocol/entry-link';
+import { toNoteKey } from '../engine/posted-titles';
 import type { ChatFormat, MessageLine, Recipient } from './chat-format';
 import type { AddressedNews } from './recipients';
 
@@ -14,7 +15,7 @@ const MAX_NAME_LENGTH = 64;
 
 export interface Message {
   readonly body: object;
-  /** The versions whose titles it has. */
+  /** The versions whose titles it has, and the notes whose excerpts it has. */
   readonly titleKeys: readonly string[];
 }
 
@@ -29,7 +30,10 @@ function limitRecipients(recipients: readonly Recipient[]): Recipient[] {
   return [...users.slice(0, MAX_RECIPIENTS), { name: `and ${users.length - MAX_RECIPIENTS} others`, id: undefined }];
 }
 
-export function toMessageLine({ action, client, entry, recipients }: AddressedNews, hub: LinkedHub): MessageLine {
+export function toMessageLine(
+  { action, client, entry, recipients, excerpt }: AddressedNews,
+  hub: LinkedHub,
+): MessageLine {
   let event: string = action;
   if (action === 'replaced') event += ` with ${entry.successor}`;
   if (!isRepositoryClient(client)) event += ` by ${formatName(getPersonName(client))}`;
@@ -40,6 +44,7 @@ export function toMessageLine({ action, client, entry, recipients }: AddressedNe
     title: entry.title || undefined,
     details: [formatName(entry.origin), event],
     recipients: limitRecipients(recipients),
+    excerpt,
   };
   if (hub.webAddress === undefined) return { ...line, command: `ctx show ${entry.number}` };
   return { ...line, link: buildEntryLink(hub, entry.number, entry.firstId) };
@@ -66,6 +71,9 @@ function getRank({ recipients, entry }: AddressedNews): number {
   return entry.type === 'decision' ? 1 : 2;
 }
 
+const listPostedKeys = ({ entry, noteId }: AddressedNews): string[] =>
+  noteId === undefined ? [entryKey(entry)] : [entryKey(entry), toNoteKey(noteId)];
+
 /** @param news in the log's order, and not empty */
 export function composeMessage(format: ChatFormat, news: readonly AddressedNews[], hub: LinkedHub): Message {
   const byImportance = news.toReversed().sort((a, b) => getRank(a) - getRank(b));
@@ -77,7 +85,7 @@ export function composeMessage(format: ChatFormat, news: readonly AddressedNews[
     if (count < news.length) lines.push(summarize(byImportance.slice(count), hub));
 
     const body = format.format(lines);
-    if (body !== undefined) return { body, titleKeys: listed.map(({ entry }) => entryKey(entry)) };
+    if (body !== undefined) return { body, titleKeys: listed.flatMap(listPostedKeys) };
   }
   throw new Error(`a summary doesn't fit in a message to ${format.name}`);
 }

@@ -10,7 +10,7 @@ import { isWithin } from '../../core/model/protocol/read-access';
 import { findChat, pauseChat } from '../engine/chat-store';
 import { rememberTitles } from '../engine/posted-titles';
 import { putSharedItem } from '../engine/shared-store';
-import { type Chat, type ChatFailure, type StoredChat, toChatKey } from '../state/chats';
+import { type Chat, type ChatFailure, type StoredChat, toChatKey, postsNoMore } from '../state/chats';
 import { type ChatContext, findNews } from './chat-context';
 import { composeMessage } from './compose-message';
 import { CHAT_FORMATS, type PostFailure, postToWebhook } from './webhook';
@@ -18,22 +18,28 @@ import { CHAT_FORMATS, type PostFailure, postToWebhook } from './webhook';
 const FIRST_RETRY_MS = 2_000;
 const MAX_RETRY_MS = 30_000;
 const MAX_WAIT_MS = HOUR_MS;
+/** For how long an error that seems permanent is taken for an outage. */
+const MAX_OUTAGE_MS = HOUR_MS;
 
 /** What to store about an attempt. It is applied to the chat as it is by then. */
 export type Outcome = (chat: Chat) => Chat;
 
-function toChatFailure(failure: PostFailure, previous: ChatFailure | undefined): ChatFailure {
+/** @param waitedMs the time since the previous attempt */
+export function toChatFailure(failure: PostFailure, previous: ChatFailure | undefined, waitedMs: number): ChatFailure {
   const count = (previous?.count ?? 0) + 1;
   const unanswered = (previous?.unanswered ?? 0) + (failure.mayHaveArrived === true ? 1 : 0);
   const fields = { since: previous?.since ?? new Date().toISOString(), problem: failure.problem, count, unanswered };
-  if (failure.isPermanent) return fields;
+  // This counts down instead of storing a deadline, because another node's clock may be wrong.
+  const remainingMs = previous?.stopsInMs === undefined ? MAX_OUTAGE_MS : previous.stopsInMs - waitedMs;
+  const stopsInMs = failure.mayBeOutage === true && remainingMs > 0 ? remainingMs : undefined;
+  if (failure.isPermanent && stopsInMs === undefined) return fields;
 
   // Each attempt without an answer may be another copy in the channel, so those soon become rare.
   const mayRepeat = failure.mayHaveArrived === true && unanswered > 1;
   const backoffMs = mayRepeat
     ? Math.min(MAX_RETRY_MS * 2 ** (unanswered - 1), MAX_WAIT_MS)
     : Math.min(FIRST_RETRY_MS * 2 ** (count - 1), MAX_RETRY_MS);
-  return { ...fields, waitMs: Math.max(backoffMs, Math.min(failure.retryAfterMs ?? 0, MAX_WAIT_MS)) };
+  return { ...fields, stopsInMs, waitMs: Math.max(backoffMs, Math.min(failure.retryAfterMs ?? 0, MAX_WAIT_MS)) };
 }
 
 /** Whether nobody has moved the chat on, or changed its URL or narrowed its limits, since an attempt began. */
@@ -44,6 +50,7 @@ function isUnchanged(latest: Chat | undefined, chat: Chat): boolean {
 
 /**
  * @param chat as it was when the post became due
+ * @param waitedMs for how long the chat has been in that state
  * @returns `outdated` if the attempt has to start over
  * @throws HubError, such as `id_conflict` if another node was quicker. Nothing was posted then.
  */
@@ -51,6 +58,7 @@ export async function postNews(
   context: ChatContext,
   chat: StoredChat,
   end: Cursor,
+  waitedMs: number,
   signal: AbortSignal,
 ): Promise<Outcome | 'outdated'> {
   const { engine, hiddenEntries } = context;
@@ -74,13 +82,16 @@ export async function postNews(
   const message = composeMessage(CHAT_FORMATS[chat.kind], news, context.getLinkedHub());
 
   // Only one node's write can follow this revision, and it makes the other nodes wait again.
-  if (engine.nodeId !== undefined)
+  if (engine.nodeId !== undefined) {
     await putSharedItem(
       engine,
       toChatKey(chat.name),
       { ...storedFields, runner: engine.nodeId, isPosting: true },
       revision,
     );
+    // The outcome is based on this write, and the disk may be too full to receive it later.
+    await engine.catchUp();
+  }
   const forgetTitles = await rememberTitles(engine, chat.name, message.titleKeys);
   const isTakenOver = (): boolean =>
     engine.nodeId !== undefined && findChat(engine, chat.name)?.runner !== engine.nodeId;
@@ -91,7 +102,9 @@ export async function postNews(
   const isWithheld = news.some(
     ({ entry, sequence }) => hiddenEntries.isWithheld(entry) || hiddenEntries.sequences.has(sequence),
   );
-  if (isWithheld || isTakenOver() || !isUnchanged(findChat(engine, chat.name), chat)) {
+  const latest = findChat(engine, chat.name);
+  const isAllowed = latest !== undefined && isUnchanged(latest, chat) && postsNoMore(chat, latest);
+  if (isWithheld || isTakenOver() || !isAllowed) {
     await giveUp();
     return 'outdated';
   }
@@ -99,5 +112,5 @@ export async function postNews(
   const failure = await postToWebhook(chat, message.body, signal);
   if (failure === undefined) return toOutcome({ cursor: end, postedAt: new Date().toISOString(), failure: undefined });
   if (failure.mayHaveArrived !== true) await giveUp();
-  return toOutcome({ failure: toChatFailure(failure, chat.failure) });
+  return toOutcome({ failure: toChatFailure(failure, chat.failure, waitedMs) });
 }

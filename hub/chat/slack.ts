@@ -25,7 +25,7 @@ export const SLACK: ChatFormat = {
   },
   format(lines) {
     const text = formatLines(lines, MARKUP, '•');
-    return text.length > MAX_LENGTH ? undefined : { text };
+    return text.length > MAX_LENGTH ? undefined : { text, unfurl_links: false, unfurl_media: false };
   },
   isPermanent: (status) => [400, 403, 404, 410].includes(status),
 };

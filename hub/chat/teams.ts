@@ -16,7 +16,7 @@ function toRun(text: string, style: object = {}): object {
 
 const toMentionTag = ({ name }: Recipient): string => `<at>${name}</at>`;
 
-function toBlocks({ name, link, title, details, recipients, command }: MessageLine): object[] {
+function toBlocks({ name, link, title, details, recipients, command, excerpt }: MessageLine): object[] {
   const linkStyle = link === undefined ? {} : { selectAction: { type: 'Action.OpenUrl', url: link }, color: 'Accent' };
   const inlines = [toRun(name, linkStyle)];
   if (title !== undefined) inlines.push(toRun(': '), toRun(title, { weight: 'Bolder' }));
@@ -24,6 +24,7 @@ function toBlocks({ name, link, title, details, recipients, command }: MessageLi
   if (command !== undefined) inlines.push(toRun(SEPARATOR), toRun(command, { fontType: 'Monospace' }));
 
   const blocks: object[] = [{ type: 'RichTextBlock', inlines }];
+  if (excerpt !== undefined) blocks.push({ type: 'RichTextBlock', inlines: [toRun(excerpt)], spacing: 'None' });
   // A mention works only in a `TextBlock`. That renders Markdown, so it gets nothing but users' names.
   const users = recipients.map((user) => (user.id === undefined ? breakLinks(user.name) : toMentionTag(user)));
   if (users.length > 0)
@@ -49,7 +50,8 @@ export const TEAMS: ChatFormat = {
     const content = {
       $schema: 'http://adaptivecards.io/schemas/adaptive-card.json',
       type: 'AdaptiveCard',
-      version: '1.4',
+      // The phone app shows no later version.
+      version: '1.2',
       body: lines.flatMap(toBlocks),
       msteams: { width: 'Full', entities: listMentionEntities(lines) },
     };

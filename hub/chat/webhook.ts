@@ -24,10 +24,14 @@ export const CHAT_FORMATS: Readonly<Record<ChatKind, ChatFormat>> = {
 export const POST_TIMEOUT_MS = 30_000;
 const MAX_URL_LENGTH = 2_000;
 const GATEWAY_TIMEOUT = 504;
+/** Mattermost answers 400 or 403 while its own database is down, and a proxy 404 while the chat behind it is. */
+const OUTAGE_STATUSES = [400, 403, 404];
 
 export interface PostFailure {
   readonly problem: string;
   readonly isPermanent: boolean;
+  /** Set if an error that seems permanent may also come from an outage. */
+  readonly mayBeOutage?: boolean;
   /** Set if the chat may have got the message without saying so. */
   readonly mayHaveArrived?: boolean;
   readonly retryAfterMs?: number | undefined;
@@ -83,6 +87,7 @@ async function findFailure({ kind, url }: ChatSettings, response: Response): Pro
   return {
     problem: `${name} responded with HTTP ${status}${errorName === undefined ? '' : ` (${errorName})`}.`,
     isPermanent: isPermanent(status),
+    mayBeOutage: OUTAGE_STATUSES.includes(status),
     mayHaveArrived: status === GATEWAY_TIMEOUT,
     retryAfterMs: parseRetryAfterMs(headers),
   };

@@ -15,7 +15,7 @@ import { CHAT_KINDS, type ChatKind, type ChatSettings } from '../state/chats';
 import { type CommandFlags, type CommandRun, confirm } from './command-helpers';
 import { parseProjectList, parseTypeList } from './list-flags';
 
-type AddRun = CommandRun<CommandFlags<'projects' | 'types' | 'kind' | 'urlFile', 'allProjects' | 'yes'>>;
+type AddRun = CommandRun<CommandFlags<'projects' | 'types' | 'kind' | 'urlFile', 'allProjects' | 'withText' | 'yes'>>;
 
 /** Leaves the hub time to say why the test failed. */
 const ADD_TIMEOUT_MS = 2 * POST_TIMEOUT_MS;
@@ -23,6 +23,14 @@ const ADD_TIMEOUT_MS = 2 * POST_TIMEOUT_MS;
 const NO_LINKS_NOTICE = `The hub has no web address, so posts have a command such as "ctx show 12" instead of a link.
 To get links, start the hub with --tls-cert and --tls-key, or with --behind-proxy and --public-address.
 `;
+
+function describeMissingLinks({ web_address: address, local_web_address: localAddress }: ChatPreview): string {
+  if (address !== undefined) return '';
+  if (localAddress === undefined) return NO_LINKS_NOTICE;
+  return `${localAddress} works only on the hub's machine, so posts have a command such as "ctx show 12" instead of a link.
+To get links, set --public-address to a name that other machines can reach, and that the certificate covers.
+`;
+}
 
 function parseName(text: string): string {
   const name = text.toLowerCase();
@@ -57,7 +65,7 @@ async function readSettings(run: AddRun, typedName: string): Promise<ChatSetting
 
   const url = parseWebhookUrl((await readUrl(run)).trim());
   const kind = chosenKind ?? findChatKind(url);
-  if (kind !== undefined) return { name, kind, url: url.href, origins, types };
+  if (kind !== undefined) return { name, kind, url: url.href, origins, types, withText: flags.withText };
   throw new HubError(
     'usage',
     "The URL doesn't look like an incoming webhook of Slack, Mattermost or Teams Workflows.",
@@ -67,7 +75,8 @@ async function readSettings(run: AddRun, typedName: string): Promise<ChatSetting
   );
 }
 
-function formatPreview({ name, kind, origins, types }: ChatSettings, preview: ChatPreview): string {
+function formatPreview({ name, kind, origins, types, withText }: ChatSettings, preview: ChatPreview): string {
+  const content = withText === true ? 'their titles and an excerpt of each entry or reply' : 'their titles';
   const lines = [
     `Chat:      ${name} (${CHAT_FORMATS[kind].name})${preview.replaces ? ', replacing the one with this name' : ''}`,
     `Projects:  ${origins?.join(', ') ?? 'all, including future ones'}`,
@@ -75,14 +84,18 @@ function formatPreview({ name, kind, origins, types }: ChatSettings, preview: Ch
     `Links to:  ${preview.web_address ?? 'none'}`,
     '',
     'The hub will post new entries, changes of stage, mentions and replies.',
-    "Everyone in the channel will see their titles, even without access to the hub. ctx can't erase a post.",
+    `Everyone in the channel will see ${content}, even without access to the hub. ctx can't erase a post.`,
   ];
   if (preview.examples.length > 0)
-    lines.push('', 'Recent news would have looked like this:', ...preview.examples.map((line) => `  ${line}`));
+    lines.push(
+      '',
+      'Recent news would have looked like this:',
+      ...preview.examples.map((example) => example.replaceAll(/^/gm, '  ')),
+    );
   lines.push('');
   for (const project of preview.unknown_projects)
     lines.push(`ctx: warning: the hub has no project "${project}" yet. Check its spelling.`);
-  return `${lines.join('\n')}\n${preview.web_address === undefined ? NO_LINKS_NOTICE : ''}`;
+  return `${lines.join('\n')}\n${describeMissingLinks(preview)}`;
 }
 
 export async function addChat(run: AddRun, typedName: string): Promise<void> {

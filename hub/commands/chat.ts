@@ -3,6 +3,7 @@
 import type { Command } from 'commander';
 import * as z from 'zod';
 import { HubError } from '../../core/base/errors';
+import { pluralize } from '../../core/base/units';
 import { requestLocalHub } from '../../core/machine/local-hub/control-client';
 import { type ChatStatus, chatStatusSchema } from '../chat/chat-status';
 import { CHAT_FORMATS } from '../chat/webhook';
@@ -10,12 +11,17 @@ import { CHAT_KINDS } from '../state/chats';
 import { addChat } from './chat-add';
 import { addHubCommand, type CommandFlags, type CommandRun, type HubCommandContext } from './command-helpers';
 
-function describeState({ name, state, error = '' }: ChatStatus): string[] {
+function describeState({ name, state, error = '', stops_in_minutes: minutes }: ChatStatus): string[] {
   switch (state) {
     case 'ok':
       return [];
     case 'failing':
-      return [`Failing: ${error}`, 'The hub keeps trying, and then posts what the chat has missed.'];
+      return [
+        `Failing: ${error}`,
+        minutes === undefined
+          ? 'The hub keeps trying, and then posts what the chat has missed.'
+          : `This may be an outage, so the hub keeps trying for ${pluralize(minutes, 'more minute')}, and then stops the chat.`,
+      ];
     case 'stopped':
       return [
         `Stopped: ${error}`,
@@ -34,6 +40,7 @@ function formatChat(chat: ChatStatus): string {
   const lines = [
     `Projects:   ${chat.projects?.join(', ') ?? 'all'}`,
     `Types:      ${chat.types?.join(', ') ?? 'all'}`,
+    `Text:       ${chat.with_text === true ? 'titles and excerpts' : 'titles only'}`,
     `Pings:      ${users.join(', ') || 'no linked users'}`,
     `Last post:  ${chat.last_post}`,
     ...describeState(chat),
@@ -77,8 +84,8 @@ async function linkUser(run: CommandRun<CommandFlags<'chat', 'remove'>>, user: s
 const HELP = {
   chat: `
 The hub posts new entries, changes of stage, mentions and replies to Slack,
-Mattermost or Microsoft Teams. A post has a title and a link, and no body.
-These commands work only on the hub's machine.
+Mattermost or Microsoft Teams. A post has a title and a link, and an excerpt
+only with --with-text. These commands work only on the hub's machine.
 
 Examples:
   $ ctx hub chat add team --projects shop,billing
@@ -142,6 +149,7 @@ export function addChatCommands(hub: Command, context: HubCommandContext): void 
     .option('--projects <projects>', 'Post only these comma-separated projects')
     .option('--all-projects', 'Post all projects, including future ones')
     .option('--types <types>', 'Post only these comma-separated entry types')
+    .option('--with-text', 'Also post an excerpt of each entry or reply')
     .option('--kind <kind>', `${CHAT_KINDS.join(', ')} (default: from the URL)`)
     .option('--url-file <file>', "File with the webhook's URL (- for standard input)")
     .option('-y, --yes', "Don't ask for confirmation");

@@ -20,7 +20,7 @@ import {
   type StoredEntry,
 } from '../../core/model/entry/entry';
 import { RULE_ID_PREFIX, toRuleEntryId } from '../../core/model/entry/rule-id';
-import { isRepositoryClient } from '../../core/model/entry/untrusted-text';
+import { isRepositoryClient, formatAuthor } from '../../core/model/entry/untrusted-text';
 import { parseRecordContent } from '../../core/model/fields/record-content';
 import { getQuoteKeys } from '../../core/model/lifecycle/references';
 import { isRedactedLine } from '../../core/model/protocol/log-line';
@@ -42,6 +42,7 @@ import { executeCommand, type LogEngine } from './log-engine';
 import { LogSummary, type NoteLine } from './log-summary';
 import { linkLostVersions, type MarkedLog } from './marked-log';
 import { moveNotes, type NoteMove, planNoteMove } from './move-notes';
+import { describePostedNote } from './posted-titles';
 import { rememberLines } from './remember-lines';
 import { checkTakesNotes, eraseLateNote, findEarlierAttempt } from './write-notes';
 
@@ -249,7 +250,7 @@ async function findEntryById(context: MarkContext, origin: string | undefined, r
 
   const entryLabels = [firstMatch, ...otherMatches]
     .slice(0, 5)
-    .map((entry) => `${entryKey(entry)} (${entry.type}, ${entry.client})`);
+    .map((entry) => `${entryKey(entry)} (${entry.type}, ${formatAuthor(entry.client)})`);
   const message = `Several entries match ${origin === undefined ? '' : `${origin}/`}${id}, so nothing was marked. Use a longer ID: ${entryLabels.join(', ')}`;
   throw new HubError('invalid', message);
 }
@@ -388,7 +389,8 @@ export async function markEntries(
   if (note !== undefined) {
     const otherNotes = await listOtherNotes(context, note);
     await eraseNote(eraser, note);
-    return { count: 0, entries: [], others: [], notes: 1, ...otherNotes };
+    const warning = describePostedNote(engine.clients.table, note.id);
+    return { count: 0, entries: [], others: [], notes: 1, ...otherNotes, ...(warning && { warning }) };
   }
 
   return redactAllVersions(context, request, eraser);

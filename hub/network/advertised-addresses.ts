@@ -62,11 +62,20 @@ export function findCertifiedAddress(addresses: readonly string[], cert: string)
   return certifiedAddress ?? (name === undefined ? text : createHubAddress(name, port));
 }
 
-/**
- * Returns the origin at which browsers on other machines can open the web UI. That takes a proxy or the operator's
- * certificate, because browsers can't verify a hub key.
- */
-export function findWebAddress({ addresses, trust }: PublicAddress, cert: string | undefined): string | undefined {
-  const address = trust === CERTIFICATE_AUTHORITY ? addresses[0] : cert && findCertifiedAddress(addresses, cert);
-  return address === undefined || isLoopbackOnly([address]) ? undefined : new URL(`https://${address}`).origin;
+/** Browsers trust only a proxy or the operator's certificate, because they can't verify a hub key. */
+const findTrustedAddress = ({ addresses, trust }: PublicAddress, cert: string | undefined): string | undefined =>
+  trust === CERTIFICATE_AUTHORITY ? addresses[0] : cert && findCertifiedAddress(addresses, cert);
+
+const toOrigin = (address: string): string => new URL(`https://${address}`).origin;
+
+/** Returns the origin at which browsers can open the web UI, if only on the hub's machine. */
+export function findTrustedOrigin(publicAddress: PublicAddress, cert: string | undefined): string | undefined {
+  const address = findTrustedAddress(publicAddress, cert);
+  return address && toOrigin(address);
+}
+
+/** Returns the origin at which browsers on other machines can open the web UI. */
+export function findWebAddress(publicAddress: PublicAddress, cert: string | undefined): string | undefined {
+  const address = findTrustedAddress(publicAddress, cert);
+  return address === undefined || isLoopbackOnly([address]) ? undefined : toOrigin(address);
 }

@@ -35,7 +35,7 @@ import { Organizations } from '../mirror/organization/organizations';
 import { SharedState } from '../mirror/sharing/shared-state';
 import { type AlertCause, type Alerts, formatAlert } from '../monitoring/alerts';
 import type { AuditLog } from '../monitoring/audit-log';
-import { findAdvertisedAddresses, findWebAddress } from '../network/advertised-addresses';
+import { findAdvertisedAddresses, findTrustedOrigin, findWebAddress } from '../network/advertised-addresses';
 import type { HubKey, OperatorCertificate } from '../network/tls-certificate';
 import { SemanticService } from '../semantic/semantic-service';
 import { removeVectors } from '../semantic/vector-file';
@@ -393,6 +393,7 @@ export class RunningHub {
       index,
       log: this.deps.log,
       getLinkedHub: () => ({ hubId: engine.hubId, webAddress: this.getWebAddress() }),
+      findTrustedOrigin: () => findTrustedOrigin(this.getPublicAddress(), this.certificate?.cert),
       catchUp: () => engine.catchUp().then(this.mirrors.context.sync),
     };
   }

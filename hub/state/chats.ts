@@ -5,6 +5,7 @@
 
 import * as z from 'zod';
 import { ENTRY_TYPES } from '../../core/model/entry/entry';
+import { isWithin } from '../../core/model/protocol/read-access';
 import { cursorSchema, projectSchema } from '../../core/model/protocol/schemas';
 import type { ClientTable } from './client-table';
 import { mergeSharedItems, type SharedItem } from './shared-items';
@@ -19,8 +20,14 @@ export const chatSettingsSchema = z.object({
   /** Absent for all projects. */
   origins: z.array(projectSchema).min(1).readonly().optional(),
   types: z.array(z.enum(ENTRY_TYPES)).min(1).readonly().optional(),
+  /** Whether posts have an excerpt of the entry or the reply. */
+  withText: z.boolean().optional(),
 });
 export type ChatSettings = Readonly<z.infer<typeof chatSettingsSchema>>;
+
+/** Whether the first settings post nothing that the second ones don't. */
+export const postsNoMore = (settings: ChatSettings, other: ChatSettings): boolean =>
+  isWithin(settings, other) && (settings.withText !== true || other.withText === true);
 
 const failureSchema = z.object({
   /** When the first of these attempts failed. */
@@ -31,6 +38,8 @@ const failureSchema = z.object({
   unanswered: z.int(),
   /** How long to wait before the next attempt. Absent after a permanent error, which stops the chat. */
   waitMs: z.number().optional(),
+  /** For how much longer to retry, while the chat refuses posts in a way that may be an outage. */
+  stopsInMs: z.number().optional(),
 });
 export type ChatFailure = Readonly<z.infer<typeof failureSchema>>;
 

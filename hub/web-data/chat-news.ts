@@ -46,6 +46,10 @@ export interface ChatNews {
   readonly involved: readonly string[];
   /** Set if the entry seems new, but is an edit of this version, which the chat can't see. */
   readonly missingId?: string | undefined;
+  /** One line of untrusted text from the entry or the note, if the chat gets text. */
+  readonly excerpt?: string | undefined;
+  /** Set if the excerpt is from a note. */
+  readonly noteId?: string | undefined;
 }
 
 export interface LogRange {
@@ -57,9 +61,9 @@ interface NoteRow extends VersionName, WrittenNote {
   readonly type: string;
 }
 
-function toPostedEntry({ shown, versions, fields }: Lifecycle): PostedEntry {
+export function toPostedEntry({ shown, versions, fields }: Lifecycle): PostedEntry {
   const { origin, type, id, content } = shown;
-  const { sequence: number, id: firstId } = versions[0];
+  const { number = versions[0].sequence, first_id: firstId = versions[0].id } = fields;
   const name = formatKindAndName(getEntryKind(shown), { label: parseRecordContent(content)?.label, number });
   const successor = fields.successor && formatEntryName(fields.successor);
   return { origin, type, id, name, title: toPlainTitle(getTitle(content)), number, firstId, successor };

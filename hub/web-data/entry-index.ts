@@ -79,6 +79,7 @@ import { createEntryTest, type EntryQuery, type MixedQuery } from '../../core/re
 import type { ReceivedView, EntryView } from '../../core/reading/view/entry-view';
 import { findRetirementReason } from '../../core/reading/view/retirement-reason';
 import { type ChatNews, type LogRange, selectChatNews } from './chat-news';
+import { withCurrentWording } from './chat-wording';
 import { toLinkedParts, toPageHistory, toPageNotes, toWarningRows } from './entry-reports';
 import { listForYouRows } from './for-you-rows';
 import { countGuides, toGuideRows } from './guide-rows';
@@ -453,8 +454,10 @@ export class EntryIndex {
     );
   }
 
-  listChatNews(range: LogRange, nowMs: number, reader: ReadFilter): Promise<ChatNews[]> {
-    return this.read((sql) => selectChatNews(sql, reader, range, nowMs));
+  listChatNews(range: LogRange, nowMs: number, reader: ReadFilter, withText: boolean): Promise<ChatNews[]> {
+    return this.read((sql) =>
+      withCurrentWording(sql, selectChatNews(sql, reader, range, nowMs), reader, withText, nowMs),
+    );
   }
 
   project(name: string, reader: IndexReader): Promise<IndexRows> {

@@ -219,12 +219,12 @@ export class IndexService {
   }
 
   /** @returns undefined while the index lacks earlier versions or the latest retractions, which would change the result */
-  listChatNews(range: LogRange, reader: ReadFilter): Promise<readonly ChatNews[] | undefined> {
+  listChatNews(range: LogRange, reader: ReadFilter, withText: boolean): Promise<readonly ChatNews[] | undefined> {
     const { sequence } = this.deps.log.head();
     const isComplete = (): boolean => this.firstSequence === 1 && (this.cursor?.sequence ?? -1) >= sequence;
     return this.runQuery(async () => {
       if (!isComplete()) return undefined;
-      const news = await this.worker.call('listChatNews', range, Date.now(), reader);
+      const news = await this.worker.call('listChatNews', range, Date.now(), reader, withText);
       // An unhide may have reset the index meanwhile.
       return isComplete() ? news : undefined;
     });

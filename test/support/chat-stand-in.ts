@@ -60,7 +60,7 @@ function readMattermost({ text }: { text: string }): ShownMessage {
   void marked.walkTokens(marked.lexer(markdown), (anyToken) => {
     const token = anyToken as MarkedToken;
     if (token.type === 'link' || token.type === 'image') shown.links.push(token.href);
-    if (token.type === 'list_item') shown.text += shown.text === '' ? '' : '\n';
+    if (token.type === 'list_item' || token.type === 'blockquote') shown.text += shown.text === '' ? '' : '\n';
     if (token.type === 'codespan') shown.text += token.text;
     if (token.type !== 'text' || token.tokens !== undefined) return;
     shown.text += token.text;
@@ -97,7 +97,7 @@ function readTeams({ type, attachments }: TeamsMessage, bytes: number): ShownMes
     [type, contentType, content.type],
     ['message', 'application/vnd.microsoft.card.adaptive', 'AdaptiveCard'],
   );
-  assert.ok(Number(content.version) >= 1.2 && Number(content.version) <= 1.5);
+  assert.equal(content.version, '1.2', 'The phone app shows no later card, and an earlier one has no TextRun');
 
   const runs = content.body.flatMap(({ inlines = [] }) => inlines);
   assert.ok(
@@ -137,6 +137,8 @@ export class ChatStandIn {
   requestCount = 0;
   /** While this is set, it answers every request. `hang` never does. */
   failure: { status: number; headers?: Record<string, string>; body?: string } | 'hang' | undefined;
+  /** Holds back the response to a message that has arrived. */
+  beforeResponse: Promise<void> | undefined;
   readonly urlFile = path.join(tempDir('ctx-chat'), 'url');
   url = '';
   private readonly server = http.createServer((request, response) => void this.respond(request, response));
@@ -178,6 +180,7 @@ export class ChatStandIn {
     try {
       assert.deepEqual([request.method, request.headers['content-type']], ['POST', 'application/json']);
       this.messages.push(readMessage(kind, body));
+      await this.beforeResponse;
       if (kind === 'teams') response.writeHead(202).end();
       else response.end('ok');
     } catch (error) {

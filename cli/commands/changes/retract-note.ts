@@ -5,6 +5,7 @@ import type { ProgramIo } from '../../../core/base/program-io';
 import { requireReadableProject, resolveReaderProject } from '../../../core/client/setup/reader-project';
 import { promptConfirm } from '../../../core/machine/terminal/process-io';
 import { formatNoteText, getNoteNoun, isNoteBy } from '../../../core/model/entry/notes';
+import { escapeLine } from '../../../core/model/entry/untrusted-text';
 import { openCatalog } from '../../common/open-catalog';
 import { openCommandCheckout } from '../../common/open-checkout';
 import { type JsonFlag, printResult } from '../../common/output';
@@ -46,7 +47,8 @@ export async function retractNote(argument: string, flags: JsonFlag, io: Program
     }
   }
   const checkout = await openCommandCheckout(catalog.reader, io);
-  await checkout.eraseNote(sequence);
+  const warning = await checkout.eraseNote(sequence);
+  if (warning !== undefined) io.stderr(`ctx: warning: ${escapeLine(warning)}\n`);
 
   let summary = `Erased the text of your ${noun} (note ${sequence}). The ${noun} itself stays.\n${REMAINING_COPIES_NOTICE}`;
   if (kind === 'reply') summary = `Erased your reply (note ${sequence}).\n${REMAINING_COPIES_NOTICE}`;

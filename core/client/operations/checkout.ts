@@ -521,11 +521,15 @@ export class Checkout {
     return reply;
   }
 
-  /** Erases the user's own reply, or the text of their flag or answer, from the hub and from this machine. */
-  async eraseNote(sequence: number): Promise<void> {
+  /**
+   * Erases the user's own reply, or the text of their flag or answer, from the hub and from this machine.
+   * @returns the hub's warning, if any
+   */
+  async eraseNote(sequence: number): Promise<string | undefined> {
     const { eraseOwnNote } = await import('./replies');
-    await eraseOwnNote(this.loaded, sequence);
+    const warning = await eraseOwnNote(this.loaded, sequence);
     await this.receive(REQUEST_TIMEOUT_MS);
+    return warning;
   }
 
   /** Sets or clears any project's flag, and then receives it, so that it shows at once. */

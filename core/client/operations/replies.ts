@@ -38,11 +38,12 @@ export async function sendReply(loaded: LoadedProject, entry: EntryView, input: 
   return { sequence, isRepeated: repeated === true };
 }
 
-export async function eraseOwnNote({ paths, options }: LoadedProject, sequence: number): Promise<void> {
+export async function eraseOwnNote({ paths, options }: LoadedProject, sequence: number): Promise<string | undefined> {
   const { env, signal } = options;
   const connection = await requireConnection(paths, env);
   const opening = openProjectSession({ paths, env }, connection, REQUEST_TIMEOUT_MS, signal);
-  const { note_id } = await withSession(opening, (session) => session.eraseNote(sequence));
+  const { note_id, warning } = await withSession(opening, (session) => session.eraseNote(sequence));
   // The sync that follows does this too, but the hub may be lost before that.
   await updateKeptNotes(env, connection, (note) => (note.id === note_id ? toErased(note) : note));
+  return warning;
 }

@@ -6,7 +6,7 @@ import { toPlainTitle, toSingleLine } from '../../../core/model/entry/untrusted-
 import { capitalize } from '../../../core/model/fields/labels';
 import type { ReceivedView } from '../../../core/reading/view/entry-view';
 import { pickStep } from '../../common/pick-step';
-import { toQuickPickText } from '../../common/safe-text';
+import { toQuickPickText, toMessageText } from '../../common/safe-text';
 import { showConfirmation, showInfo, showSuccess } from '../../common/vscode-helpers';
 import type { SelectedEntry } from '../../feed/entries/entry-actions';
 import { readEntry, type ReadingProject } from '../../feed/entries/entry-reader';
@@ -58,7 +58,8 @@ async function confirmAndErase(reader: ReadingProject, note: Note): Promise<void
   if (!(await showConfirmation(`Erase your ${noun}?`, sentences.join(' '), 'Erase'))) return;
 
   const checkout = await openEditorCheckout(reader.paths);
-  await checkout.eraseNote(note.sequence);
+  const warning = await checkout.eraseNote(note.sequence);
+  if (warning !== undefined) void showInfo(toMessageText(warning, 400));
   showSuccess(noun === 'flag' ? "Flag's text erased" : `${capitalize(noun)} erased`);
 }
 

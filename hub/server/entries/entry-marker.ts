@@ -15,7 +15,7 @@ import { checkReason } from '../../../core/model/protocol/secret-scanner';
 import { findGuideMark, parseGuideMark } from '../../engine/guide-selection';
 import { retractAgain } from '../../engine/lost-entries';
 import { isClientOf, listUnhideNotes, markEntries, type MarkAuthor, OPERATOR } from '../../engine/mark-entries';
-import { describePostedTitles } from '../../engine/posted-titles';
+import { describePostedTitles, describePostedNote } from '../../engine/posted-titles';
 import { checkNotes, resendNote } from '../../engine/returning-notes';
 import { eraseOwnNote, type NewReply, type NoteContext, storeReply } from '../../engine/write-notes';
 import { ALL_GUIDES, type GuideMark } from '../../state/guide-holds';
@@ -144,7 +144,12 @@ export class EntryMarker {
     const erase = () => eraseOwnNote(this.toNoteContext(identity), sequence, (client) => isOwnClient(identity, client));
     const note_id = await this.userQueue.run(actor, erase);
     this.context.audit.note('mark', { by: actor, mark: 'redacted', count: 0, entry_id: `#${sequence}` });
-    return { ...NO_ENTRIES, notes: 1, note_id };
+    return {
+      ...NO_ENTRIES,
+      notes: 1,
+      note_id,
+      warning: describePostedNote(this.context.engine.clients.table, note_id),
+    };
   }
 
   /** @throws HubError see {@link retractAgain} */

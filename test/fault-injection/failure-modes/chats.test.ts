@@ -7,6 +7,7 @@ import { openSession, withSession } from '../../../core/client/transport/hub-ses
 import { addChat, fresh, listChats, skipWait, untilChatsAreIdle } from '../../support/chat-hub';
 import { ChatStandIn } from '../../support/chat-stand-in';
 import { RemoteClock } from '../../support/clocks';
+import { diskFaults, diskFaultsImpossible } from '../../support/faults/disk-faults';
 import { backupTarget, hubCommand, publishEach } from '../../support/hub-log';
 import { type HubProcess, startHub } from '../../support/hub-process';
 import { ENGINES, type MirrorNode, MirrorNodes } from '../../support/mirror-nodes';
@@ -109,6 +110,38 @@ describe('FM-80: chats', () => {
     const states = (await listChats(node.hub)).map(({ name, state }) => `${name} ${state}`);
     assert.deepEqual(states, ['team paused']);
   });
+
+  for (const role of ['leader', 'follower']) {
+    it(`repeats nothing if the disk of the posting ${role} fills up during the post`, async function () {
+      if (diskFaultsImpossible() !== undefined) this.skip();
+      const faults = diskFaults(tempDir('ctx-faults'));
+      const nodes = await MirrorNodes.start('Raft', { env: faults.env });
+      cleanups.push(
+        () => faults.clear(),
+        () => nodes.close(),
+      );
+      const leader = await findLeader(nodes);
+      const [first, second] = nodes.all.filter((node) => node !== leader) as [MirrorNode, MirrorNode];
+      const poster = role === 'leader' ? leader : first;
+      await addChat(poster.hub, chat, 'team');
+
+      const response = Promise.withResolvers<undefined>();
+      chat.beforeResponse = response.promise;
+      await publishEach(second.hub, nodes.token, [fresh('once')]);
+      await until('the poster has the entry', async () => (await listChats(poster.hub))[0]?.behind === 1);
+      await skipWait(poster.clock);
+      await chat.next();
+      faults.command(`full ${poster.dataDir}`);
+      await until('the other nodes take a write', () =>
+        publishEach(second.hub, nodes.token, [fresh('meanwhile')]).then(
+          () => true,
+          () => false,
+        ),
+      );
+      response.resolve(undefined);
+      await until('the other nodes know of the post', async () => (await listChats(second.hub))[0]?.behind === 1);
+    });
+  }
 
   it('posts what a crash has interrupted', async () => {
     const clock = new RemoteClock();

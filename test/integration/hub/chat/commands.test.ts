@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { HOUR_MS } from '../../../../core/base/units';
 import { openSession, withSession } from '../../../../core/client/transport/hub-session';
 import { addChat, fresh, listChats, skipWait, untilChatsAreIdle } from '../../../support/chat-hub';
 import { CHAT_KINDS, ChatStandIn, WEBHOOK_SECRET } from '../../../support/chat-stand-in';
@@ -84,11 +85,16 @@ describe('ctx hub chat', () => {
       assert.deepEqual((await chat.next()).pings, []);
     });
 
-    it(`stops at a permanent error from ${kind}, and posts the rest once it is resumed`, async () => {
+    it(`stops after an hour of refusals from ${kind}, and posts the rest once it is resumed`, async () => {
       chat = await ChatStandIn.start(kind);
       await addChat(hub, chat, 'team');
-      chat.failure = { status: 404 };
+      // The wait keeps a jump from timing out a retry that is under way.
+      chat.failure = { status: 404, headers: { 'retry-after': '600' } };
       await share('Kept for later');
+      await untilState('failing');
+      assert.match((await run('chat')).text, /keeps trying for 60 more minutes, and then stops/);
+      await clock.jump(1_000);
+      await clock.jump(HOUR_MS);
       await untilState('stopped');
       assert.match(
         (await run('chat')).text,
@@ -104,6 +110,39 @@ describe('ctx hub chat', () => {
       assert.equal(chat.requestCount, requestCount + 1);
     });
   }
+
+  it('posts by itself once Mattermost has its database back', async () => {
+    chat = await ChatStandIn.start('mattermost');
+    await addChat(hub, chat, 'team');
+    chat.failure = { status: 400 };
+    await share('After the outage');
+    await untilState('failing');
+    chat.failure = undefined;
+    assert.match((await chat.next()).text, /After the outage/);
+  });
+
+  it('says what --with-text shows, and posts no text from before it was chosen', async () => {
+    chat = await ChatStandIn.start();
+    await addChat(hub, chat, 'team');
+    await clock.advance(0);
+    await publishEach(hub, token, [fresh('before-text', 'Earlier\n\nFor the hub only.')]);
+    await clock.resume();
+    const { text } = await add('--all-projects', '--with-text', '--yes');
+    assert.match(text, /an excerpt of each entry or reply.*can't erase a post[^]*> For the hub only/);
+    await chat.next();
+    assert.equal((await listChats(hub))[0]?.with_text, true);
+    await share('Later\n\nFor the channel.');
+    assert.match((await chat.next()).text, /^.*Later.*\n> For the channel\.$/);
+  });
+
+  it("doesn't advise a proxy or a certificate to a hub whose web address is only local", async () => {
+    chat = await ChatStandIn.start();
+    const local = await startHub({ args: ['--behind-proxy', '127.0.0.1', '--public-address', 'localhost:8443'] });
+    const args = ['chat', 'add', 'team', '--url-file', chat.urlFile, '--all-projects'];
+    const { stderr } = await hubCommand(local.dataDir, ...args).finally(() => local.stop());
+    assert.match(stderr, /https:\/\/localhost:8443 works only on the hub's machine[^]*--public-address/);
+    assert.doesNotMatch(stderr, /--tls-cert|--behind-proxy/);
+  });
 
   it('names the cause of a wrong URL, and adds nothing', async () => {
     chat = await ChatStandIn.start();

@@ -188,6 +188,68 @@ describe('the news in a chat', () => {
     assert.match(succeeded(await hubCommand(hub.dataDir, 'hide', 'shop/later')).stderr, notice);
   });
 
+  it('has the title and the text as they are when the post is sent', async () => {
+    const withText = await ChatStandIn.start();
+    await addChat(hub, withText, 'text', '--with-text');
+    await share(ada, 'decision', 'bank', 'Drop Seal Bank', '-m', 'Seal Bank pays late.');
+    await clock.jump(1_000);
+    await clock.jump(20_000);
+    await clock.advance(0);
+    await edit(ada, 'Drop Seal Bank', 'Drop a customer');
+    await edit(ada, 'Seal Bank pays', 'It pays');
+    await clock.resume();
+    await clock.jump(1_000);
+    await clock.jump(24_000);
+    assert.match((await chat.next()).text, /^Decision #\d+: Drop a customer ·[^\n]*$/);
+    assert.match((await withText.next()).text, /Drop a customer.*\n> It pays late\.$/);
+    await operate(hub, 'chat', 'remove', 'text');
+    withText.close();
+    await readNews();
+  });
+
+  it('has excerpts with --with-text, but none of what is hidden, erased or beyond its limits', async () => {
+    const withText = await ChatStandIn.start();
+    await addChat(hub, withText, 'text', '--projects', 'shop', '--with-text');
+    await share(
+      ada,
+      'decision',
+      'plain',
+      'Plain',
+      '-m',
+      `Use **bold** words. ${'They are easier to find. '.repeat(30)}\n\n<!-- unseen -->`,
+    );
+    await share(ada, 'decision', 'hidden', 'Hidden', '-m', 'An unseen text.');
+    await share(bob, 'decision', 'beyond', 'Beyond', '-m', 'An unseen project.');
+    const posted = await bob.json<{ sequence: number }>('reply', 'shop/plain', 'A *good* idea');
+    const erased = await bob.json<{ sequence: number }>('reply', 'shop/plain', 'An unseen reply');
+    await bob.print('flag', 'shop/plain', 'outdated', 'Ask @cy why');
+    assert.doesNotMatch(succeeded(await bob.run('retract', String(erased.sequence))).stderr, /chat/);
+    await operate(hub, 'hide', 'shop/hidden');
+    await readNews();
+
+    const { text } = await withText.next();
+    assert.match(text, /Plain.*\n> Use bold words\. They.{100,180}…\n.*\n> A good idea\n.*\n> Ask @cy why\n/);
+    assert.doesNotMatch(text, /unseen/);
+    const { stderr } = succeeded(await bob.run('retract', String(posted.sequence)));
+    assert.match(stderr, /excerpt was already posted to the chat "text"\./);
+    await operate(hub, 'chat', 'remove', 'text');
+    withText.close();
+  });
+
+  it("has the entry's number although its first version is hidden", async () => {
+    const { token } = await registerClient(hub, 'infra', 'eve@laptop');
+    await publishEach(hub, token, [fresh('n1', 'First words')]);
+    await publishEach(hub, token, [fresh('n2', 'Second words', { supersedes: 'n1' })]);
+    await readNews();
+    await bob.print('sync');
+    const { entry } = await bob.json<{ entry: { number: number } }>('show', 'infra/n2');
+    await operate(hub, 'hide', 'infra/n1');
+    await publishEach(hub, token, [fresh('n3', 'Third words', { supersedes: 'n2' })]);
+    await operate(hub, 'unhide', 'infra/n3', '--yes');
+    await bob.print('reply', 'infra/n3', 'Why, @ada?');
+    assert.match((await readNews()).text, new RegExp(`#${entry.number}: Third words.*ctx show ${entry.number}\n`));
+  });
+
   it('has only the projects and types that the chat may read', async () => {
     const limited = await ChatStandIn.start();
     await addChat(hub, limited, 'limited', '--projects', 'Web', '--types', 'Decisions');

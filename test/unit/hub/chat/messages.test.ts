@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import * as fc from 'fast-check';
-import { toPlainTitle } from '../../../../core/model/entry/untrusted-text';
+import { HOUR_MS } from '../../../../core/base/units';
+import { toPlainTitle, toSingleLine } from '../../../../core/model/entry/untrusted-text';
 import { composeMessage } from '../../../../hub/chat/compose-message';
 import { HoldingTime } from '../../../../hub/chat/holding-time';
+import { toChatFailure } from '../../../../hub/chat/post-news';
 import type { AddressedNews } from '../../../../hub/chat/recipients';
 import { CHAT_FORMATS, findChatKind } from '../../../../hub/chat/webhook';
 import { CHAT_KINDS, type ChatKind, readMessage } from '../../../support/chat-stand-in';
@@ -73,6 +75,18 @@ for (const kind of CHAT_KINDS) {
       );
     });
 
+    it('shows an excerpt as text, on a line of its own', async () => {
+      await fc.assert(
+        fc.property(hostileText, (reply) => {
+          const excerpt = toSingleLine(`Start ${reply} end`, 2_000);
+          const { text, links, pings } = show(kind, [news(1, 'One', { excerpt }), news(2, 'Two')]);
+          assert.deepEqual(pings, []);
+          assert.equal(links.length, 2);
+          assert.match(text, /One.*\n.*Start .*end\n.*Two/);
+        }),
+      );
+    });
+
     it('fits the limit, and lists or counts everything', async () => {
       await fc.assert(
         fc.property(fc.integer({ min: 1, max: 200 }), fc.nat(60), (count, userCount) => {
@@ -99,6 +113,35 @@ for (const kind of CHAT_KINDS) {
     });
   });
 }
+
+describe('a link in Slack', () => {
+  it('gets no preview', () => {
+    const { body } = composeMessage(CHAT_FORMATS.slack, [news(1, 'One')], HUB);
+    assert.partialDeepStrictEqual(body, { unfurl_links: false, unfurl_media: false });
+  });
+});
+
+describe('a chat that refuses a post', () => {
+  const refusal = { problem: 'HTTP 404', isPermanent: true, mayBeOutage: true };
+  const outage = { problem: 'HTTP 503', isPermanent: false };
+
+  it('is retried for an hour, and then stops', () => {
+    const first = toChatFailure(refusal, undefined, 0);
+    const last = toChatFailure(refusal, first, HOUR_MS - 1);
+    assert.deepEqual([first.waitMs, last.waitMs, last.stopsInMs], [2_000, 4_000, 1]);
+    assert.equal(toChatFailure(refusal, last, 1).waitMs, undefined);
+  });
+
+  it('gets a whole hour after another kind of failure', () => {
+    const down = toChatFailure(outage, toChatFailure(refusal, undefined, 0), 1);
+    assert.equal(down.stopsInMs, undefined);
+    assert.notEqual(toChatFailure(refusal, down, 2 * HOUR_MS).waitMs, undefined);
+  });
+
+  it('stops at once if no outage explains it', () => {
+    assert.equal(toChatFailure({ problem: 'HTTP 410', isPermanent: true }, undefined, 0).waitMs, undefined);
+  });
+});
 
 describe("a chat's kind", () => {
   it('comes from the URLs that each service gives out', () => {
