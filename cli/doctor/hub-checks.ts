@@ -25,7 +25,7 @@ import { defaultDataDir } from '../../core/machine/local-hub/default-data-dir';
 import { LOCKOUT_ALERT } from '../../core/machine/local-hub/private-hub';
 import { isClockSkewed } from '../../core/model/entry/clock-skew';
 import { describeMirrorState } from '../../core/model/entry/mirror-notes';
-import { escapeLine } from '../../core/model/entry/untrusted-text';
+import { escapeLine, formatAuthor } from '../../core/model/entry/untrusted-text';
 import type { Cursor } from '../../core/model/protocol/log-line';
 import type { PublicAddress } from '../../core/model/protocol/public-address';
 import type { StatusInfo } from '../../core/model/protocol/responses';
@@ -52,7 +52,9 @@ export async function checkConnection(
   const nameWarning = connection && explainWorktreeName(paths, connection.project);
   if (nameWarning !== undefined) return warningResult(nameWarning.problem, nameWarning.advice);
   if (connection !== undefined)
-    return okResult(`project ${connection.project} as ${connection.client} at ${sanitizeLine(connection.hub_addr)}`);
+    return okResult(
+      `project ${connection.project} as ${formatAuthor(connection.client)} at ${sanitizeLine(connection.hub_addr)}`,
+    );
   const previousFolder = await findPreviousFolder(paths, env);
   if (previousFolder === undefined && (await wasConnectedWithAnotherKey(paths, env))) {
     const advice = `${LOST_KEY_ADVICE}. Register again: ctx connection register`;

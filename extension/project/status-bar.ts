@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
 import { getTypeInfo } from '../../core/model/entry/entry-types';
-import { escapeLine } from '../../core/model/entry/untrusted-text';
+import { escapeLine, formatAuthor } from '../../core/model/entry/untrusted-text';
 import {
   getLag,
   describePhase,
@@ -33,7 +33,7 @@ export function describeConnection({
   return [
     ...details,
     ['Hub', sync.address ?? connection.address],
-    ['Connected as', connection.client],
+    ['Connected as', formatAuthor(connection.client)],
     ['Received', `up to #${sync.cursor?.sequence ?? 0}${lag === 0 ? '' : `, ${lag} remaining`}`],
     ['Subscriptions', connection.types.map((type) => getTypeInfo(type).plural).join(', ')],
     ...errorDetails,

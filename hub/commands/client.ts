@@ -4,6 +4,7 @@ import type { Command } from 'commander';
 import * as z from 'zod';
 import { HubError } from '../../core/base/errors';
 import { requestLocalHub } from '../../core/machine/local-hub/control-client';
+import { formatAuthor } from '../../core/model/entry/untrusted-text';
 import { formatReadLimits } from '../../core/model/protocol/read-access';
 import { type ClientInfo, unconfirmedFields } from '../../core/model/protocol/responses';
 import { accessSchema } from '../../core/model/protocol/schemas';
@@ -29,7 +30,7 @@ async function listClients(run: CommandRun<HubFlags>): Promise<void> {
   const rows = clients.map((client) => [
     client.client_id,
     client.project,
-    client.client,
+    formatAuthor(client.client),
     client.created_at,
     client.last_seen ?? '-',
     formatClientState(client),

@@ -6,6 +6,7 @@ import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { findLocalHub, requestLocalHub } from '../../core/machine/local-hub/control-client';
 import { promptConfirm } from '../../core/machine/terminal/process-io';
+import { nameRepositories } from '../../core/model/entry/untrusted-text';
 import { dataFiles } from '../data-dir/data-directory';
 import { readDatabaseMarker } from '../data-dir/database-marker';
 import { nodeDisk } from '../data-dir/disk';
@@ -17,7 +18,8 @@ import { addHubCommand, type CommandRun, type HubCommandContext } from './comman
 const accessListSchema = z.object({ waiting: z.boolean(), access: z.array(z.string()) });
 type AccessList = z.infer<typeof accessListSchema>;
 
-const formatAccess = (access: readonly string[]): string => access.map((line) => `  ${line}\n`).join('');
+const formatAccess = (access: readonly string[]): string =>
+  access.map((line) => `  ${nameRepositories(line)}\n`).join('');
 
 export function askAboutAccess(io: ProgramIo, access: readonly string[]): Promise<boolean> {
   io.stderr(`The hub can't know who was removed after the backup or copy was made. It has:\n${formatAccess(access)}`);

@@ -16,7 +16,7 @@ import { readRepositoryIdentity } from '../../core/machine/git/repository-identi
 import { normalizeProjectName } from '../../core/machine/lookup/typed-names';
 import { mintToken } from '../../core/machine/mint-token';
 import { isProjectName } from '../../core/model/entry/entry';
-import { escapeLine } from '../../core/model/entry/untrusted-text';
+import { escapeLine, formatAuthor, nameRepositories } from '../../core/model/entry/untrusted-text';
 import { parseHubAddress } from '../../core/model/protocol/hub-address';
 import { formatAccessString, parseInvitation } from '../../core/model/protocol/invitation';
 import { buildInvitationLink } from '../../core/model/protocol/invitation-link';
@@ -223,7 +223,7 @@ async function inviteRepository(run: CommandRun<InviteFlags>, repository: string
   run.io.stderr(
     `\nSave the text after "ctx join" as the CTX_SHARE secret that "ctx ci setup" names. In another CI system, run this ` +
       `command and then: ctx share --merged. The token works until you create a new one, ` +
-      `and can only share as ${project}. To revoke it: ctx hub remove ${client}\n`,
+      `and can only share as ${project}. To revoke it: ctx hub remove --repository ${project}\n`,
   );
   if (only_here && addresses === undefined) await warnAboutPrivateHub(run);
 }
@@ -274,7 +274,7 @@ const MAX_NAMES = 3;
  */
 function formatProject(project: string, otherUsers: readonly string[] = []): string {
   const names = otherUsers.length > MAX_NAMES ? [...otherUsers.slice(0, MAX_NAMES), 'others'] : otherUsers;
-  return names.length === 0 ? project : `${project} (with ${names.join(' and ')})`;
+  return names.length === 0 ? project : `${project} (with ${names.map(formatAuthor).join(' and ')})`;
 }
 
 function formatMachine({ name, expires_at }: PersonInfo['machines'][number]): string {
@@ -284,7 +284,7 @@ function formatMachine({ name, expires_at }: PersonInfo['machines'][number]): st
 
 function formatNoExpiry(tokens: readonly string[] | undefined): string {
   if (tokens === undefined) return '';
-  const lines = [...tokens, 'the admin token'].map((token) => `  ${escapeLine(token)}\n`);
+  const lines = [...tokens, 'the admin token'].map((token) => `  ${escapeLine(nameRepositories(token))}\n`);
   return `\nThese never expire:\n${lines.join('')}`;
 }
 
@@ -337,12 +337,13 @@ async function changeRole(run: CommandRun<HubFlags>, name: string, role: string)
 }
 
 async function removeUser(
-  run: CommandRun<HubFlags<never, 'invited' | 'hide' | 'keepTokens'>>,
+  run: CommandRun<HubFlags<never, 'invited' | 'hide' | 'keepTokens' | 'repository'>>,
   userOrMachine: string,
 ): Promise<void> {
   const { io, flags } = run;
   // The argument is a user (`ada`), one of their machines (`ada@laptop`), or a CI token (`repository@@shop`).
-  const target = userOrMachine.replace(/(?<=^repository@@).+/s, normalizeProjectName);
+  const typedName = flags.repository === true ? repositoryClientName(userOrMachine) : userOrMachine;
+  const target = typedName.replace(/(?<=^repository@@).+/s, normalizeProjectName);
   // Split at the first `@`. Without one, the whole argument is the name.
   const [, name = userOrMachine, machine] = /^([^@]*)@(.*)$/s.exec(target) ?? [];
   const body = {
@@ -365,7 +366,11 @@ async function removeUser(
         ? `These tokens that they created still work, also for them: ${tokens.join(', ')}\n`
         : `These tokens that they created are revoked too: ${tokens.join(', ')}. To replace one: ctx hub invite\n`;
   }
-  run.printResult('hub_removed', { removed: removedNames, invited: invitees, tokens, unconfirmed_nodes }, text);
+  run.printResult(
+    'hub_removed',
+    { removed: removedNames, invited: invitees, tokens, unconfirmed_nodes },
+    nameRepositories(text),
+  );
   warnOfUnconfirmedNodes(run, unconfirmed_nodes);
   for (const person of flags.hide === true ? removedNames : []) {
     const { count, entry_count, notes } = await requestMark(run, {
@@ -375,7 +380,9 @@ async function removeUser(
     });
     const hiddenEntries = pluralize(entry_count ?? count, 'entry', 'entries');
     const hiddenNotes = notes === undefined ? '' : ` and ${pluralize(notes, 'note')}`;
-    io.stderr(`Hid ${hiddenEntries}${hiddenNotes} by ${person}. To undo: ctx hub unhide --person ${person}\n`);
+    io.stderr(
+      `Hid ${hiddenEntries}${hiddenNotes} by ${nameRepositories(person)}. To undo: ctx hub unhide --person ${person}\n`,
+    );
   }
   if (invitees.length === 0) return;
   io.stderr(
@@ -386,7 +393,7 @@ async function removeUser(
 /** Formats an audit event: the time, actor and event name, then the other fields as `name=value`. */
 function formatAuditLine({ at, event, by, ...details }: AuditLine): string {
   const fields = Object.entries(details).map(([name, value]) => `${name}=${JSON.stringify(value)}`);
-  return `${[formatUtcTime(at), by ?? '-', event, ...fields].join('  ')}\n`;
+  return nameRepositories(`${[formatUtcTime(at), by ?? '-', event, ...fields].join('  ')}\n`);
 }
 
 async function showAuditLog(run: CommandRun<HubFlags<'since' | 'person'>>): Promise<void> {
@@ -410,7 +417,7 @@ const HELP = {
   ),
   people: buildHelp('  $ ctx hub people\n  $ ctx hub people --unused 90d\n'),
   role: buildHelp('  $ ctx hub role ada reader\n'),
-  remove: buildHelp('  $ ctx hub remove ada\n  $ ctx hub remove ada@laptop\n'),
+  remove: buildHelp('  $ ctx hub remove ada\n  $ ctx hub remove ada@laptop\n  $ ctx hub remove --repository shop\n'),
   audit: buildHelp('  $ ctx hub audit --since 7d --person ada\n'),
 };
 
@@ -461,6 +468,7 @@ export function addPeopleCommands(hub: Command, context: HubCommandContext): voi
   addRemoteFlags(
     addHubCommand(hub, context, 'remove <name>', 'Remove a user or one of their machines', HELP.remove, removeUser),
   )
+    .option('--repository', 'Revoke the repository token of the project with this name')
     .option('--hide', 'Also hide all entries and notes that the user wrote')
     .option('--invited', 'Also remove everyone that the user invited')
     .option('--keep-tokens', 'Keep the agent and repository tokens that the user created');

@@ -8,6 +8,7 @@
 import * as z from 'zod';
 import { HubError, onHubError } from '../../core/base/errors';
 import { sha256Hex } from '../../core/machine/files/sha256';
+import { formatAuthor } from '../../core/model/entry/untrusted-text';
 import { accessKey } from '../../core/model/protocol/read-access';
 import { describeSchemaError } from '../../core/model/protocol/schemas';
 import { listSavedChatItems, withPausedChats } from '../state/chats';
@@ -165,7 +166,7 @@ function describeChanges(oldTable: ClientTable, newTable: ClientTable): readonly
   for (const record of new Map([...oldClients, ...newClients]).values()) {
     const { id, project, client } = oldClients.get(record.id) ?? record;
     const change = describeClientChange(oldClients.get(id), newClients.get(id));
-    if (change !== undefined) changes.push(`${project} ${client} (${id}) ${change}`);
+    if (change !== undefined) changes.push(`${project} ${formatAuthor(client)} (${id}) ${change}`);
   }
   return [...changes, ...describeUserChanges(oldTable.people, newTable.people)];
 }
@@ -195,7 +196,7 @@ export function describeActiveClients({ people, records }: ClientTable): string 
   const ownerlessClients = records.filter(({ person, revoked_at }) => person === undefined && revoked_at === undefined);
   const names = [
     ...activeUsers.map(({ name, role }) => `${name} (${role})`),
-    ...ownerlessClients.map(({ client, project }) => `${client} (project ${project})`),
+    ...ownerlessClients.map(({ client, project }) => `${formatAuthor(client)} (project ${project})`),
   ];
   return names.length === 0 ? 'none' : names.join(', ');
 }

@@ -132,7 +132,13 @@ export function repositoryPermissions(layout: () => Layout): void {
       const { lines } = await control<{ lines: readonly AuditLine[] }>('audit', { person: 'pat' });
       assert.ok(lines.some(({ event, client }) => event === 'register' && client === 'repository@@paymentservice'));
       assert.match(await succeed(operator, 'connection', 'register', '--project', 'PaymentService'), /paymentservice/);
-      await succeed(operator, 'hub', 'remove', 'repository@@PaymentService');
+      for (const command of [['people'], ['client', 'list'], ['audit']]) {
+        const text = await succeed(operator, 'hub', ...command);
+        assert.match(text, /the repository/);
+        assert.doesNotMatch(text, /@@/);
+      }
+      const removal = await succeed(operator, 'hub', 'remove', '--repository', 'PaymentService');
+      assert.match(removal, /^Removed the repository paymentservice\./);
       assert.equal(await upgradeStatus(hub().address, { token: tokenOf(line) }), 401);
     });
 

@@ -31,6 +31,7 @@ import { findLocalHub, localAddress } from '../../../core/machine/local-hub/cont
 import { defaultDataDir } from '../../../core/machine/local-hub/default-data-dir';
 import { promptSecret } from '../../../core/machine/terminal/process-io';
 import { isClientName } from '../../../core/model/entry/entry';
+import { nameRepositories } from '../../../core/model/entry/untrusted-text';
 import { isLoopbackHost, parseHubAddress } from '../../../core/model/protocol/hub-address';
 import { requireToken } from '../../../core/model/protocol/token';
 import { addCommand, printResult, createNoticePrinter, pluralize } from '../../common/output';
@@ -174,7 +175,7 @@ async function runRegister(
   if (joinedHub !== undefined && flags.client !== undefined) {
     throw new HubError(
       'usage',
-      `This machine joined the hub as ${joinedHub.client}. --client requires the admin token.`,
+      `This machine joined the hub as ${nameRepositories(joinedHub.client)}. --client requires the admin token.`,
     );
   }
 
@@ -224,7 +225,7 @@ async function warnAboutOrphanedEntries(paths: ProjectPaths, project: string, io
 }
 
 const formatSubjectAndVerb = (people: readonly string[], verb: string): string =>
-  `${people.join(' and ')} ${people.length === 1 ? `${verb}s` : verb}`;
+  `${people.map(nameRepositories).join(' and ')} ${people.length === 1 ? `${verb}s` : verb}`;
 
 function printRegistration(
   { connection, clientId, others: otherPublishers, ...extraFields }: RegistrationResult,
@@ -257,7 +258,13 @@ function printRegistration(
   }
 
   const fields = { address, project, client, client_id: clientId, hub: hubId, others: otherPublishers, ...extraFields };
-  printResult(flags, io, 'registered', fields, `Registered project ${project} as client ${client} at ${address}\n`);
+  printResult(
+    flags,
+    io,
+    'registered',
+    fields,
+    `Registered project ${project} as client ${nameRepositories(client)} at ${address}\n`,
+  );
   if (flags.json === true) return;
   io.stderr('Share entries with "ctx add … --share". See what is new with "ctx feed".\n');
 }

@@ -27,7 +27,7 @@ import { askAfresh } from '../../../core/machine/git/answers';
 import { findBranchProblem, formatBranchProblem } from '../../../core/machine/git/branch-problems';
 import { getTitle } from '../../../core/model/entry/entry';
 import { describeMirrorState } from '../../../core/model/entry/mirror-notes';
-import { toTitleLine } from '../../../core/model/entry/untrusted-text';
+import { toTitleLine, formatAuthor } from '../../../core/model/entry/untrusted-text';
 import { chooseWording } from '../../../core/model/entry/wording';
 import { capitalize } from '../../../core/model/fields/labels';
 import { describeHiddenUpdate } from '../../../core/model/protocol/hide-messages';
@@ -282,7 +282,7 @@ function formatDetails(status: ProjectStatus): string[] {
     unverifiedCount === 0 ? '' : `, plus ${pluralize(unverifiedCount, 'unverified line')} that ctx won't send`;
 
   const lines = [
-    `Project:  ${connection.project || 'none'} as ${connection.client}`,
+    `Project:  ${connection.project || 'none'} as ${formatAuthor(connection.client)}`,
     `Address:  ${[connection.hub_addr, ...(connection.peers ?? [])].join(', ')}`,
     `Receives: ${formatSubscription(connection)}`,
     ...formatHubLines(status),
@@ -368,7 +368,7 @@ function formatSummary(status: ProjectStatus, cloneLines: readonly string[] | un
 
   const readerLabel = cloneLines === undefined ? 'Outside a project, reading the hub' : 'Reading the hub';
   const headerLines = [
-    `${project || readerLabel} at ${isOffline ? hub_addr : hub.address}, as ${client}: ${connectionLabel}`,
+    `${project || readerLabel} at ${isOffline ? hub_addr : hub.address}, as ${formatAuthor(client)}: ${connectionLabel}`,
     ...explanationLines,
     ...(cloneLines ?? []),
   ];

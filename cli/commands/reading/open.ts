@@ -9,6 +9,7 @@ import { isPage } from '../../../core/documents/guides/page-names';
 import { openInBrowser } from '../../../core/machine/terminal/browser';
 import { toLatestVersionPath } from '../../../core/model/protocol/entry-link';
 import { parseGuideId } from '../../../core/reading/page/section-reference';
+import type { EntryView } from '../../../core/reading/view/entry-view';
 import { addCommand } from '../../common/output';
 import type { CommandContext } from '../common/command-context';
 import { requireEntryNumber, resolveEntryOrGuide, resolveEntryOrLink } from '../common/entry-lookup';
@@ -24,16 +25,18 @@ Examples:
   $ ctx open 12
   $ ctx open --no-browser`;
 
+function toEntryPage(entry: EntryView): string {
+  const newestSequence = requireEntryNumber(entry);
+  return toLatestVersionPath(entry.number ?? newestSequence);
+}
+
 /** @returns the project to sign in with, and the path of the page to open, which is '' for the start page */
 async function findPage(id: string | undefined, io: ProgramIo) {
   if (id === undefined)
     return { paths: await resolveReaderProject(await requireReadableProject(io.cwd, io.env), io.env), page: '' };
   const mayBeGuide = parseGuideLink(id) !== undefined || isPage(parseGuideId(id).name);
   const found = await (mayBeGuide ? resolveEntryOrGuide(id, {}, { io }) : resolveEntryOrLink(id, { io }));
-  const page =
-    'entry' in found
-      ? toLatestVersionPath(requireEntryNumber(found.entry))
-      : toGuidePage(found.guide) + toPlaceQuery(found.guide);
+  const page = 'entry' in found ? toEntryPage(found.entry) : toGuidePage(found.guide) + toPlaceQuery(found.guide);
   return { paths: found.catalog.reader, page };
 }
 

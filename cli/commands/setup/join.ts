@@ -7,6 +7,7 @@ import { joinWithInvitation, joinWithToken } from '../../../core/client/setup/jo
 import type { MoveResult, MoveTarget } from '../../../core/client/setup/move-hub';
 import type { JoinedHub } from '../../../core/client/state/joined-hubs';
 import { promptSecret } from '../../../core/machine/terminal/process-io';
+import { nameRepositories } from '../../../core/model/entry/untrusted-text';
 import { parseHubAddress } from '../../../core/model/protocol/hub-address';
 import { parseAccessString, parseInvitation, rejectBrowserLink } from '../../../core/model/protocol/invitation';
 import { extractJoinText } from '../../../core/model/protocol/invitation-link';
@@ -109,7 +110,13 @@ export async function runJoin(words: readonly string[], flags: JoinFlags, io: Pr
   const { addresses, client, hub_id } = hub;
   const [address = ''] = addresses;
   const shownMove = move?.hasMoved === true ? move : undefined;
-  printJoined({ address, client, hub: hub_id }, `Joined the hub at ${address} as ${client}`, shownMove, flags, io);
+  printJoined(
+    { address, client, hub: hub_id },
+    `Joined the hub at ${address} as ${nameRepositories(client)}`,
+    shownMove,
+    flags,
+    io,
+  );
   if (flags.json === true || accessString !== undefined || shownMove !== undefined) return;
   io.stderr('You can now use "ctx search". To share from a project, run this in its directory: ctx init --share\n');
 }

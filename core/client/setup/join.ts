@@ -11,6 +11,7 @@ import { sha256Hex } from '../../machine/files/sha256';
 import { getMachineName } from '../../machine/machine-name';
 import { mintToken } from '../../machine/mint-token';
 import { getWaitMs } from '../../machine/wait-setting';
+import { nameRepositories } from '../../model/entry/untrusted-text';
 import { type AccessString, type Invitation, deriveInvitationToken } from '../../model/protocol/invitation';
 import { formatPublicAddress } from '../../model/protocol/public-address';
 import { CERTIFICATE_AUTHORITY, formatToken, requireToken, type Token } from '../../model/protocol/token';
@@ -45,7 +46,7 @@ export async function openJoinedSession(
   { acceptsOldHub = false } = {},
 ): Promise<HubSession> {
   const explainRejection = onHubError((cause) => {
-    const problem = `The hub at ${hub.addresses[0] ?? ''} no longer accepts this machine (${hub.client}).`;
+    const problem = `The hub at ${hub.addresses[0] ?? ''} no longer accepts this machine (${nameRepositories(hub.client)}).`;
     const advice =
       hub.sign_in === undefined
         ? 'Ask a hub operator for a new invitation, then run: ctx join <invitation>.'

@@ -125,6 +125,9 @@ export const isRepositoryClient = (client: string): boolean => client.startsWith
 /** Replaces the client name of a mirror or CI job, which means nothing to readers. */
 export const formatAuthor = (client: string): string => (isRepositoryClient(client) ? 'the repository' : client);
 
+/** Like {@link formatAuthor}, for text that names clients without their projects: `the repository shop`. */
+export const nameRepositories = (text: string): string => text.replaceAll(REPOSITORY_CLIENT_PREFIX, 'the repository ');
+
 /** Formats the name of a project or client, and replaces the characters that are invalid in it. */
 export const toSafeName = (name: string): string => formatAuthor(name.replaceAll(/[^a-z0-9._@-]/g, '-'));
 
@@ -197,7 +200,7 @@ function formatFlagReason(reason: string): string {
 
 /** Formats a flag as one line. Display the result inside a code fence, because the flag's reason is untrusted. */
 export const formatFlag = ({ kind, client, reason }: Flag): string =>
-  `${getPersonName(client)} marked this ${kind}${reason === '' ? '' : `: ${formatFlagReason(reason)}`}`;
+  `${formatAuthor(getPersonName(client))} marked this ${kind}${reason === '' ? '' : `: ${formatFlagReason(reason)}`}`;
 
 export function renderUntrustedEntry(entry: UntrustedEntry, maxBytes?: number): string {
   const { flag, content, sequence, notes = [] } = entry;

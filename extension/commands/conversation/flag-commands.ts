@@ -107,7 +107,7 @@ async function readClearable(app: App, { source, entry }: SelectedEntry) {
   const flag = shared?.entry.flag;
   if (shared === undefined || flag === undefined) return void showInfo(NOT_FLAGGED_MESSAGE);
   if (!canClearFlag(app.projects, source, entry, flag))
-    return void showInfo(`Ask ${flag.client} or the entry's author to clear this flag.`);
+    return void showInfo(`Ask ${toSafeName(flag.client)} or the entry's author to clear this flag.`);
   return { project, shared, flag };
 }
 

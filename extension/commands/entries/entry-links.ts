@@ -38,9 +38,9 @@ export async function copyLink(app: App, { source, entry }: SelectedEntry): Prom
   if (shared === undefined) return showInfo("This entry isn't on the hub, so it has no link.");
   if (!(await requireTrust())) return;
   const hub = await loadLinkedHub(projectPaths(source), env);
-  const [{ sequence, id }] = shared.versions;
+  const { number, first_id: firstId } = shared.entry;
   await vscode.env.clipboard.writeText(
-    formatEntryLink(hub, sequence, toPlainTitle(getTitle(shared.shown.content)), id),
+    formatEntryLink(hub, number, toPlainTitle(getTitle(shared.shown.content)), firstId),
   );
   showSuccess('Link copied');
 }

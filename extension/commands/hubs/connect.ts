@@ -30,6 +30,7 @@ import { listDirectory } from '../../../core/machine/files/regular-file';
 import { PROJECT_FILE } from '../../../core/machine/git/project-settings';
 import { requireCheckedOut } from '../../../core/machine/git/sparse-checkout';
 import { isProjectName, getTitle } from '../../../core/model/entry/entry';
+import { nameRepositories } from '../../../core/model/entry/untrusted-text';
 import { parseHubAddress } from '../../../core/model/protocol/hub-address';
 import { parseInvitation } from '../../../core/model/protocol/invitation';
 import { parsePublicAddress } from '../../../core/model/protocol/public-address';
@@ -140,12 +141,12 @@ async function joinHub(text: string): Promise<JoinedHub | undefined> {
   const detail =
     joined === undefined
       ? 'Continue only if you trust the user who invited you. Everyone on that hub can read the entries you share.'
-      : `This machine has already joined this hub as ${joined.client}.`;
+      : `This machine has already joined this hub as ${nameRepositories(joined.client)}.`;
   if (!(await showConfirmation(`Join the hub at ${addressList}?`, detail, 'Join'))) return undefined;
 
   const progress = { location: vscode.ProgressLocation.Window, title: `Joining ${addressList}` };
   const hub = await vscode.window.withProgress(progress, () => joinWithInvitation(invitation, { env }));
-  showSuccess(`Joined ${toMessageText(hub.addresses[0] ?? '')} as ${hub.client}`);
+  showSuccess(`Joined ${toMessageText(hub.addresses[0] ?? '')} as ${nameRepositories(hub.client)}`);
   await followMovedHub(hub).catch(
     onHubError(({ message }) => void showInfo(toMessageText(`Your existing projects were not moved. ${message}`))),
   );

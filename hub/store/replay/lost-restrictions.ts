@@ -5,6 +5,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
+import { formatAuthor } from '../../../core/model/entry/untrusted-text';
 import { isWithin, type ReadLimits } from '../../../core/model/protocol/read-access';
 import { includesRole } from '../../../core/model/protocol/roles';
 import { type AccessRow, DISABLED_DIGEST, indexRowsById, isPersonRow } from '../../state/access-rows';
@@ -77,7 +78,7 @@ function findRevocation(client: ClientRecord, history: RowHistory<ClientRecord>,
   const wasRevoked = history.some((row) => row.revoked_at !== undefined && row.token_digest === client.token_digest);
   // The mirrors are paused instead.
   if (!wasRevoked || client.mirror !== undefined) return [];
-  const description = `revoked ${client.client} in ${client.project}`;
+  const description = `revoked ${formatAuthor(client.client)} in ${client.project}`;
   return [{ commands: [{ kind: 'revoke', clientId: client.id, at }], description }];
 }
 

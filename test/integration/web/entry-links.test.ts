@@ -72,7 +72,7 @@ describe('links to and in an entry', () => {
   it("shows and opens the current version, even from a project that isn't on the link's hub", async () => {
     const elsewhere = projectAt((await newProject('blog')).dir, reader.env['HOME']);
     assert.deepEqual((await output(elsewhere, 'show', message)).match(/\w+ times/g), ['five times']);
-    assert.equal(await output(reader, 'open', '2', '--no-browser'), `http://localhost:${hub.port}/e/4?latest\n`);
+    assert.equal(await output(reader, 'open', '2', '--no-browser'), `http://localhost:${hub.port}/e/2?latest\n`);
   });
 
   it('tells a user without access nothing, and connects to no other hub', async () => {

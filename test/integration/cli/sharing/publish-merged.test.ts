@@ -39,7 +39,7 @@ story('ctx publish --merged (needs Git)', () => {
     const dir = path.join(tempDir('ctx-job'), 'any-name');
     git(shop, 'clone', '-q', shop.dir, dir);
     const project = projectAt(dir);
-    assert.match(succeeded(await project.ctx(['join', line])).stdout, /as repository@@shop$/m);
+    assert.match(succeeded(await project.ctx(['join', line])).stdout, /as the repository shop$/m);
     return project;
   };
   const share = async (): Promise<Finished> => succeeded(await (await job()).ctx(['publish', '--merged']));
