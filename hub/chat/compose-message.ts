@@ -3,6 +3,7 @@
 import { entryKey, getPersonName } from '../../core/model/entry/entry';
 import { isRepositoryClient, toSafeName } from '../../core/model/entry/untrusted-text';
 import { buildEntryLink, type LinkedHub } from '../../core/model/protocol/entry-link';
+import { toNoteKey } from '../engine/posted-titles';
 import type { ChatFormat, MessageLine, Recipient } from './chat-format';
 import type { AddressedNews } from './recipients';
 
@@ -14,7 +15,7 @@ const MAX_NAME_LENGTH = 64;
 
 export interface Message {
   readonly body: object;
-  /** The versions whose titles it has. */
+  /** The versions whose titles it has, and the notes whose excerpts it has. */
   readonly titleKeys: readonly string[];
 }
 
@@ -32,7 +33,7 @@ function limitRecipients(recipients: readonly Recipient[]): Recipient[] {
 const STANCE_EVENTS = { agree: 'agreed', object: 'objected', done: 'done', reopen: 'reopened' } as const;
 
 export function toMessageLine(news: AddressedNews, hub: LinkedHub): MessageLine {
-  const { action, client, entry, recipients } = news;
+  const { action, client, entry, recipients, excerpt } = news;
   let event: string = action;
   if (news.stance !== undefined) event = STANCE_EVENTS[news.stance];
   if (action === 'replaced') event += ` with ${entry.successor}`;
@@ -44,6 +45,7 @@ export function toMessageLine(news: AddressedNews, hub: LinkedHub): MessageLine 
     title: entry.title || undefined,
     details: [formatName(entry.origin), event],
     recipients: limitRecipients(recipients),
+    excerpt,
   };
   if (hub.webAddress === undefined) return { ...line, command: `ctx show ${entry.number}` };
   return { ...line, link: buildEntryLink(hub, entry.number, entry.firstId) };
@@ -70,6 +72,9 @@ function getRank({ recipients, entry }: AddressedNews): number {
   return entry.type === 'decision' ? 1 : 2;
 }
 
+const listPostedKeys = ({ entry, noteId }: AddressedNews): string[] =>
+  noteId === undefined ? [entryKey(entry)] : [entryKey(entry), toNoteKey(noteId)];
+
 /** @param news in the log's order, and not empty */
 export function composeMessage(format: ChatFormat, news: readonly AddressedNews[], hub: LinkedHub): Message {
   const byImportance = news.toReversed().sort((a, b) => getRank(a) - getRank(b));
@@ -81,7 +86,7 @@ export function composeMessage(format: ChatFormat, news: readonly AddressedNews[
     if (count < news.length) lines.push(summarize(byImportance.slice(count), hub));
 
     const body = format.format(lines);
-    if (body !== undefined) return { body, titleKeys: listed.map(({ entry }) => entryKey(entry)) };
+    if (body !== undefined) return { body, titleKeys: listed.flatMap(listPostedKeys) };
   }
   throw new Error(`a summary doesn't fit in a message to ${format.name}`);
 }

@@ -4,6 +4,7 @@ import { useSignal } from '@preact/signals';
 import type { ComponentChildren, JSX, RenderableProps, TargetedSubmitEvent } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { getErrorMessage } from '../../../core/base/errors';
+import { formatUser } from '../../../core/model/entry/untrusted-text';
 import type { EntryDetail } from '../../../core/model/protocol/web-api';
 import * as state from '../state/state';
 import { formatEntryCount, Icon } from './components';
@@ -147,7 +148,7 @@ async function reviewAndUnhide(entry: EntryDetail): Promise<void> {
       <ul>
         {notes.map(({ sequence, client, text }) => (
           <li key={sequence}>
-            <b>{client}</b> <bdi>{text}</bdi>
+            <b>{formatUser(client)}</b> <bdi>{text}</bdi>
           </li>
         ))}
         {count > notes.length ? <li>and {count - notes.length} more</li> : null}
