@@ -16,10 +16,14 @@ export interface HookInput {
   /** Why a session starts: `startup`, `resume`, `compact` and so on. */
   readonly source: string | undefined;
   readonly prompt: string;
-  /** Empty if the agent sends none. */
+  /** Identifies the conversation, and is empty if the agent sends no ID. Each subagent has its own conversation. */
   readonly sessionId: string;
-  /** Whether the agent is stopping after a stop hook sent it back to work, or because it was interrupted. */
-  readonly mustStop: boolean;
+  /** Whether the hook's text goes to a subagent. */
+  readonly isSubagent: boolean;
+  /** Whether the agent is stopping after a stop hook sent it back to work. */
+  readonly wasSentBack: boolean;
+  /** Whether the agent is stopping because the user or an error interrupted it. Only Cursor runs the hook then. */
+  readonly isInterrupted: boolean;
   /** Whether a stop hook can send the agent back to work by adding context, instead of by blocking it. */
   readonly acceptsStopContext: boolean;
 }
@@ -101,6 +105,10 @@ export function parseHookInput(fields: Readonly<Record<string, unknown>>, option
   const kind = reportedEvent === DEFAULT_EVENTS.subagent ? 'subagent' : getHookKind(options);
   const event = reportedEvent ?? DEFAULT_EVENTS[kind];
 
+  const sessionId = readField('session_id', 'sessionId', 'conversationId', 'conversation_id', 'taskId') ?? '';
+  // Claude Code and Codex send the main agent's session ID for a subagent. The main agent can have an `agent_type` too.
+  const subagentId = readField('agent_id');
+
   const folders = [...FOLDER_FIELDS.map((name) => fields[name]), ...FOLDER_VARIABLES.map((name) => env[name])];
   return {
     kind,
@@ -109,11 +117,10 @@ export function parseHookInput(fields: Readonly<Record<string, unknown>>, option
     event,
     source: readField('source'),
     prompt: removeSubagentStart(stripHookContext(readField('prompt') ?? '')),
-    sessionId: readField('session_id', 'sessionId', 'conversationId', 'conversation_id', 'taskId') ?? '',
-    mustStop:
-      fields['stop_hook_active'] === true ||
-      Number(fields['loop_count']) > 0 ||
-      ['aborted', 'error'].includes(readField('status') ?? ''),
+    sessionId: subagentId === undefined ? sessionId : `${sessionId}\n${subagentId}`,
+    isSubagent: subagentId !== undefined,
+    wasSentBack: fields['stop_hook_active'] === true || Number(fields['loop_count']) > 0,
+    isInterrupted: ['aborted', 'error'].includes(readField('status') ?? ''),
     acceptsStopContext: acceptsStopContext(fields, env),
   };
 }

@@ -28,7 +28,7 @@ import { sanitizeLine } from '../common/output';
 import { claimHookEvent } from './duplicate-hooks';
 import type { HookContext } from './hook-context';
 import { type HookInput, parseHookInput, readHookInput } from './hook-input';
-import type { HookFormat, HookKind, HookOptions } from './hook-options';
+import type { HookKind, HookOptions } from './hook-options';
 import { conversationSchema, hasConversation, updateConversation } from './hook-state';
 import { findPromptMatches } from './prompt-candidates';
 import { forgetMentions, runSessionHook, runSubagentHook } from './session-hook';
@@ -43,7 +43,8 @@ async function runPromptHook(context: HookContext): Promise<string> {
   if (state.turn?.status !== 'working') await startTurn(context);
   const matches = await findPromptMatches(extractQuery(input.prompt), context);
   const newMatches = matches.filter(({ key }) => !state.mentioned.includes(key));
-  const needsHint = !state.hasCorrectionHint && isCorrection(input.prompt);
+  // A subagent's prompt is a task from another agent, so it isn't the user's correction.
+  const needsHint = !input.isSubagent && !state.hasCorrectionHint && isCorrection(input.prompt);
   state.mentioned.push(...newMatches.map(({ key }) => key));
   state.hasCorrectionHint ||= needsHint;
   return (newMatches.length === 0 ? '' : formatRelevantEntries(newMatches)) + (needsHint ? CORRECTION_HINT : '');
@@ -113,7 +114,7 @@ async function getHookText(options: HookOptions, input: HookInput, io: ProgramIo
 const toJsonLine = (response: object): string => `${JSON.stringify(response)}\n`;
 
 /** Formats a response that adds text to the model's context. Formats can't be mixed: Codex rejects unknown fields. */
-function formatContextResponse(text: string, format: HookFormat, event: string): string {
+function formatContextResponse(text: string, { kind, format, event }: HookInput): string {
   switch (format) {
     case 'claude':
     case 'codex':
@@ -123,7 +124,8 @@ function formatContextResponse(text: string, format: HookFormat, event: string):
     case 'copilot':
       return toJsonLine({ additionalContext: text });
     case 'cursor':
-      return toJsonLine({ additional_context: text });
+      // Cursor's prompt hook also decides whether the prompt is submitted.
+      return toJsonLine({ ...(kind === 'prompt' && { continue: true }), additional_context: text });
     case 'antigravity':
       return toJsonLine({ injectSteps: [{ systemMessage: { systemMessage: text } }] });
     case 'cline':
@@ -134,9 +136,10 @@ function formatContextResponse(text: string, format: HookFormat, event: string):
 }
 
 /** Formats a response that sends the agent back to work. */
-function formatStopResponse(reason: string, { format, event, acceptsStopContext }: HookInput): string {
+function formatStopResponse(reason: string, input: HookInput): string {
+  const { format, event, acceptsStopContext } = input;
   // When it's blocked, Claude Code shows the model the reason twice, and labels it as an error.
-  if (format === 'claude' && acceptsStopContext) return formatContextResponse(reason, format, event);
+  if (format === 'claude' && acceptsStopContext) return formatContextResponse(reason, input);
   if (format === 'text') return reason;
   if (format === 'cursor') return toJsonLine({ followup_message: reason });
   if (format === 'vscode')
@@ -156,8 +159,8 @@ export async function runHook(options: HookOptions, io: ProgramIo): Promise<void
     warn(error);
   }
   input ??= parseHookInput({}, options, io.env);
-  const { kind, format, event } = input;
+  const { kind, event } = input;
   // At session start, some agents expect a response even if it's empty.
   if (text === '' && (kind !== 'session' || COMPACTION_EVENTS.includes(event))) return;
-  io.stdout(kind === 'stop' ? formatStopResponse(text, input) : formatContextResponse(text, format, event));
+  io.stdout(kind === 'stop' ? formatStopResponse(text, input) : formatContextResponse(text, input));
 }

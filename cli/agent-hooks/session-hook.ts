@@ -87,6 +87,7 @@ export async function runSessionHook(context: HookContext): Promise<string> {
   const { input, io, state, warn } = context;
   const isCompacted = input.source === 'compact';
   if (isCompacted || input.source === 'clear' || input.sessionId === '') forgetMentions(state);
+  if (input.isSubagent) return runSubagentHook(context);
   // The stop hook may remind the agent of decisions again in a new conversation, but not after a compaction.
   if (!isCompacted && (input.source === 'clear' || input.sessionId === '')) state.reminded = [];
   // The user may keep editing until the first prompt, unless the prompt hook has already run.

@@ -76,11 +76,15 @@ export async function startTurn(
 /** @returns the message that sends the agent back to work, or an empty string to let it stop */
 export async function runStopHook(context: HookContext): Promise<string> {
   const { input, state, warn } = context;
+  // Without the start of a subagent's task, its work can't be told from the main agent's, whose stop hook checks both.
+  if (input.isSubagent && state.turn === undefined) return '';
   // If no other hook has run, all uncommitted changes are treated as the agent's.
   state.turn ??= { startedAt: UNKNOWN_START, roots: [], baselines: [], status: 'working' };
   const { turn } = state;
   // Not every agent reports that it was sent back, so the saved status also prevents a loop.
-  const mustStop = input.mustStop || turn.status === 'sent-back';
+  const mustStop = input.wasSentBack || turn.status === 'sent-back';
+  // The turn stays open, or the next prompt would count its unchecked changes as the user's.
+  if (input.isInterrupted && !mustStop) return '';
   turn.status = 'idle';
   if (mustStop) return '';
   const ruleMessage = await checkRules(context, turn);

@@ -50,12 +50,12 @@ function toShellCommand(command: string, agent: Agent, { SHELL = '/bin/sh' }: En
  * Returns the commands to test. They come from our own table, because `ctx doctor` must never run commands that a
  * repository supplies. Only the session hook is tested, because the other hooks are usually silent.
  */
-export function listTrials({ values, hookReader }: AgentConfigFile, agent: Agent, env: Env): readonly Trial[] {
+export function listTrials({ values }: AgentConfigFile, agent: Agent, env: Env): readonly Trial[] {
   return values.flatMap(({ path, value }): Trial[] => {
     const { command = '', args } = value as { readonly command?: string; readonly args?: readonly string[] };
     if (args !== undefined) return [{ command: [command, ...args], env: {}, responseField: 'result' }];
     if (!path.includes('SessionStart') && !path.includes('sessionStart')) return [];
-    const { hookEnv = {}, contextField = 'hookSpecificOutput' } = hookReader ?? agent;
+    const { hookEnv = {}, contextField = 'hookSpecificOutput' } = agent;
     return [{ command: toShellCommand(command, agent, env), env: hookEnv, responseField: contextField }];
   });
 }

@@ -4,16 +4,10 @@ import path from 'node:path';
 import * as z from 'zod';
 import type { ProgramIo } from '../../core/base/program-io';
 import { tryParseJson } from '../../core/base/try-parse-json';
-import {
-  type Agent,
-  AGENTS,
-  CLIENT_NAMES,
-  HOOK_PATTERN,
-  VS_CODE_HOOK_FILE,
-} from '../../core/client/agent-files/agent-configs';
+import { type Agent, AGENTS, CLIENT_NAMES, HOOK_PATTERN } from '../../core/client/agent-files/agent-configs';
 import { applyAgentEdits, type ConfigChange } from '../../core/client/agent-files/apply-edits';
 import { listTextLinks } from '../../core/client/agent-files/instruction-targets';
-import { detectAgents, findConfigTargets, readAgentFile } from '../../core/client/agent-files/target-files';
+import { findConfigTargets, readAgentFile } from '../../core/client/agent-files/target-files';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { listStaleGeneratedFiles } from '../../core/client/rules/instruction-source';
 import type { Env } from '../../core/machine/files/platform';
@@ -104,6 +98,13 @@ function checkHooks(changes: readonly ConfigChange[]): CheckResult | undefined {
   return warningResult(problem, 'Update them: ctx agent install');
 }
 
+function checkOutdated(changes: readonly ConfigChange[]): CheckResult | undefined {
+  const outdatedAgents = listAgents(changes.filter(({ isOutdated }) => isOutdated));
+  if (outdatedAgents.length === 0) return undefined;
+  const problem = `${formatAgentTitles(outdatedAgents)}: the configuration is out of date`;
+  return warningResult(problem, 'Update it: ctx agent install');
+}
+
 function checkInstructions(root: string): CheckResult | undefined {
   const [problem] = [...listTextLinks(root), ...listStaleGeneratedFiles(root)];
   return problem === undefined
@@ -131,6 +132,7 @@ export async function checkAgents({ root }: ProjectPaths, { env, cwd }: ProgramI
   const warning =
     (await checkResponses(installedConfigs, root, env)) ??
     checkHooks(installedConfigs) ??
+    checkOutdated(installedConfigs) ??
     (agents.includes(AGENTS.claude) ? checkClaudeSettings(root) : undefined) ??
     checkInstructions(root);
   if (warning !== undefined) return warning;
@@ -142,13 +144,5 @@ export async function checkAgents({ root }: ProjectPaths, { env, cwd }: ProgramI
       ...result,
       next: `In a subfolder, ${formatAgentTitles(rootOnlyAgents)} won't run the hooks. Start in ${sanitizeLine(root)}.`,
     };
-
-  // This isn't a warning, because the user may have set up only Claude Code, which shares Copilot's other files.
-  const lacksVsCodeHooks =
-    agents.includes(AGENTS.copilot) &&
-    detectAgents(root, env).includes('copilot') &&
-    !installedConfigs.some(({ target }) => target.config === VS_CODE_HOOK_FILE);
-  return lacksVsCodeHooks
-    ? { ...result, next: "The agent in VS Code's chat has no hooks. Add them: ctx agent install copilot" }
-    : result;
+  return result;
 }

@@ -5,7 +5,7 @@
  */
 
 import fs from 'node:fs';
-import { AGENTS } from '../../core/client/agent-files/agent-configs';
+import { AGENTS, SERVER_VARIABLES } from '../../core/client/agent-files/agent-configs';
 import { renderJsonConfig } from '../../core/client/agent-files/json-edit';
 import { DRAFT_SKILL, DRAFT_SKILL_NAME } from '../../core/integrations/agent/draft-procedure';
 
@@ -65,7 +65,7 @@ export function agentPlugins(): Readonly<Record<string, string>> {
       hooks: './codex/hooks.json',
       interface: shown,
     }),
-    'agent-plugin/codex/mcp.json': text({ mcpServers: { ctx: server } }),
+    'agent-plugin/codex/mcp.json': text({ mcpServers: { ctx: { ...server, env_vars: SERVER_VARIABLES } } }),
     'agent-plugin/codex/hooks.json': installed('codex', '.codex/hooks.json'),
     'agent-plugin/portable/plugin.json': text({ $schema: `${SCHEMAS}/plugin.schema.json`, ...about }),
     'agent-plugin/portable/mcp.json': text({

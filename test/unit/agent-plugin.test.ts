@@ -39,7 +39,9 @@ const MANIFESTS: Readonly<Record<string, z.ZodType>> = {
   '.claude-plugin/plugin.json': z.strictObject({ ...about, ...labels, author }),
   '.mcp.json': z.strictObject({ mcpServers: z.record(z.string(), command.extend({ cwd: z.literal('.') })) }),
   'hooks/hooks.json': z.strictObject({ hooks: z.record(EVENTS, groups(handler)) }),
-  'codex/mcp.json': z.strictObject({ mcpServers: z.record(z.string(), command) }),
+  'codex/mcp.json': z.strictObject({
+    mcpServers: z.record(z.string(), command.extend({ env_vars: z.array(z.string()) })),
+  }),
   'codex/hooks.json': z.strictObject({
     hooks: z.partialRecord(EVENTS, groups(handler.extend({ commandWindows: z.string().min(1) }))),
   }),

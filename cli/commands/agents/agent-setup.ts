@@ -163,6 +163,10 @@ async function printWarnings(result: SetupResult, paths: ProjectPaths, io: Progr
     io.stderr(`ctx: warning: ${sanitizeLine(warning)}\n`);
   }
 
+  for (const { target } of isInstall ? keepEdits(allChanges) : []) {
+    if (target.config?.removalNote !== undefined) io.stderr(`${target.config.removalNote}\n`);
+  }
+
   const projectFiles = allChanges
     .filter(({ target, newText }) => target.inProject && newText !== undefined)
     .map(({ target }) => target.file);

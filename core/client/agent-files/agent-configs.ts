@@ -1,7 +1,7 @@
 /** Each supported AI agent's configuration files and formats. To support another agent, add a row to the table. */
 
 import { DRAFT_SKILL, DRAFT_SKILL_NAME } from '../../integrations/agent/draft-procedure';
-import { CLAUDE_APPROVALS, GEMINI_POLICY } from './approvals';
+import { CLAUDE_APPROVALS, GEMINI_POLICY, LEGACY_GEMINI_POLICY } from './approvals';
 import { type ConfigValue, ANY_ELEMENT } from './config-edit';
 
 export interface AgentConfigFile {
@@ -17,8 +17,10 @@ export interface AgentConfigFile {
   readonly setting?: string;
   /** The whole content of a file that belongs to ctx. */
   readonly content?: string;
-  /** Set if the file's hooks are for another of the agent's programs, which runs them differently. */
-  readonly hookReader?: Pick<Agent, 'contextField' | 'hookEnv'>;
+  /** The whole content that previous versions wrote. */
+  readonly legacyContents?: readonly string[];
+  /** Set if only previous versions wrote the file. Installing then removes the file, and shows this text. */
+  readonly removalNote?: string;
 }
 
 export interface Agent {
@@ -28,6 +30,8 @@ export interface Agent {
    */
   readonly markerPaths: readonly string[];
   readonly files: Readonly<Record<string, AgentConfigFile>>;
+  /** The files that only previous versions wrote. Each has a `removalNote`. */
+  readonly legacyFiles?: Agent['files'];
   /** Instruction files, in lookup order. The first existing file is used; if none exists, the last is created. */
   readonly instructionFiles: readonly string[];
   /** Whether the agent runs hooks in the user's login shell, which may have a different PATH. */
@@ -46,6 +50,24 @@ export interface Agent {
 
 /** The MCP server definition. It contains no machine-specific paths, because project files are committed. */
 const MCP_SERVER = { command: 'ctx', args: ['mcp'] };
+
+const PROXY_VARIABLES = ['HTTPS_PROXY', 'HTTP_PROXY', 'ALL_PROXY', 'NO_PROXY'];
+/**
+ * The variables that the server needs to find the same data, hub and Git settings as the CLI. Codex passes a server
+ * only those that its configuration lists. Tokens are left out, because the server doesn't use them.
+ */
+export const SERVER_VARIABLES: readonly string[] = [
+  'CTX_HOME',
+  'CTX_HUB_DATA_DIR',
+  'CTX_CODE_CACHE',
+  'CTX_WAIT_SECONDS',
+  'CTX_GIT',
+  'XDG_CONFIG_HOME',
+  'NODE_EXTRA_CA_CERTS',
+  ...PROXY_VARIABLES,
+  ...PROXY_VARIABLES.map((name) => name.toLowerCase()),
+];
+
 const SESSION_HOOK = 'ctx agent --hook';
 /** Matches any ctx hook command, with or without a leading path. */
 export const HOOK_PATTERN = /ctx\S* agent --hook/;
@@ -114,8 +136,8 @@ const buildSkillFile = (folder: string): Agent['files'] => ({
 });
 
 /**
- * Copilot CLI and Devin also read Claude Code's hooks, so giving them their own hook files would inject the context
- * twice.
+ * Copilot, in its CLI and in VS Code, and Devin also read Claude Code's hooks. With hook files of their own, they would
+ * run each hook twice.
  */
 const CLAUDE_HOOKS = [
   buildHook(
@@ -140,9 +162,8 @@ const CLAUDE_FILES: Agent['files'] = {
   ...buildSkillFile('.claude'),
 };
 
-/** By default, the agent in VS Code's chat reads hooks only from `.github/hooks`. */
-export const VS_CODE_HOOK_FILE: AgentConfigFile = {
-  format: 'plain',
+/** The hooks for VS Code's deprecated Local agent. Copilot runs them too, in addition to Claude Code's. */
+const VS_CODE_HOOK_FILE: AgentConfigFile = {
   requiredFields: { version: 1 },
   values: Object.entries({
     SessionStart: SESSION_HOOK,
@@ -153,7 +174,8 @@ export const VS_CODE_HOOK_FILE: AgentConfigFile = {
   }).map(([event, command]) =>
     buildFlatHook(event, { type: 'command', ...buildAnyShellFields(`${command} --format vscode`), timeout: 30 }),
   ),
-  hookReader: {},
+  removalNote:
+    'Copilot in VS Code uses the hooks in .claude/settings.json. If you use the deprecated Local agent, turn on the setting chat.useClaudeHooks.',
 };
 
 const CURSOR_HOOK = `${SESSION_HOOK} --format cursor`;
@@ -170,7 +192,8 @@ const AGENT_TABLE = {
   copilot: {
     title: 'GitHub Copilot',
     markerPaths: ['.github/copilot-instructions.md', '.github/hooks', '.vscode/mcp.json', '~/.copilot'],
-    files: { ...CLAUDE_FILES, '.github/hooks/ctx-vscode.json': VS_CODE_HOOK_FILE },
+    files: CLAUDE_FILES,
+    legacyFiles: { '.github/hooks/ctx-vscode.json': VS_CODE_HOOK_FILE },
     usesPowerShell: true,
     contextField: 'additionalContext',
     hookEnv: { COPILOT_CLI: '1' },
@@ -189,6 +212,10 @@ const AGENT_TABLE = {
             buildAnyShellFields(CURSOR_HOOK),
             buildPosixShellFields(CURSOR_HOOK),
           ),
+          buildFlatHook('beforeSubmitPrompt', {
+            command: silenceInCursor(`${PROMPT_HOOK} --format cursor`),
+            timeout: 10,
+          }),
           buildFlatHook(
             'stop',
             { command: silenceInCursor(CURSOR_STOP_HOOK), timeout: 30 },
@@ -207,7 +234,7 @@ const AGENT_TABLE = {
     files: {
       '.codex/config.toml': {
         format: 'toml',
-        values: [buildServerValue('mcp_servers')],
+        values: [buildServerValue('mcp_servers', { ...MCP_SERVER, env_vars: SERVER_VARIABLES })],
         // By default, Codex starts without the server on a busy machine.
         setting: 'mcp_optional_startup_grace_ms = 10000 # Wait for the ctx server to start',
       },
@@ -278,7 +305,7 @@ const AGENT_TABLE = {
         ],
       },
       // Gemini CLI ignores policies in a project, and a project's `tools.allowed` would replace the user's own list.
-      '~/.gemini/policies/ctx.toml': { values: [], content: GEMINI_POLICY },
+      '~/.gemini/policies/ctx.toml': { values: [], content: GEMINI_POLICY, legacyContents: [LEGACY_GEMINI_POLICY] },
       ...buildSkillFile('.agents'),
     },
     instructionFiles: ['GEMINI.md'],

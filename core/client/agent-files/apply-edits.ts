@@ -86,6 +86,8 @@ export interface ConfigChange {
   readonly newText: string | undefined;
   /** Whether the file was already configured for this project. */
   readonly wasSetUp: boolean;
+  /** Whether the file had the configuration of a previous version. */
+  readonly isOutdated: boolean;
   /** A warning about the resulting file, if any. */
   readonly warning: string | undefined;
 }
@@ -238,8 +240,10 @@ async function editFile(requestedTarget: TargetFile, realPath: string, request: 
     const target = withoutApprovals(requestedTarget, userApprovals);
 
     const ownership = await resolveOwners(target, realPath, oldText, request);
-    const newText = applyEdit(oldText, ownership?.hooksOnlyEdit ?? target.edit, isInstall);
-    const warning = target.edit.getWarning?.(newText?.replace(BYTE_ORDER_MARK, '') ?? '') ?? ownership?.warning;
+    const edit = ownership?.hooksOnlyEdit ?? target.edit;
+    const newText = applyEdit(oldText, edit, isInstall);
+    const warning = edit.getWarning?.(newText?.replace(BYTE_ORDER_MARK, '') ?? '') ?? ownership?.warning;
+    const isOutdated = oldText !== undefined && edit.isOutdated?.(oldText.replace(BYTE_ORDER_MARK, '')) === true;
     const wasSetUp = target.inProject ? isInstalled(oldText, target.edit) : ownership?.isOwner === true;
 
     if (!dryRun && newText !== oldText) await saveFile(realPath, { oldText, newText, stats }, env);
@@ -256,6 +260,7 @@ async function editFile(requestedTarget: TargetFile, realPath: string, request: 
       oldText,
       newText,
       wasSetUp,
+      isOutdated,
       warning: warning && `${target.file}: ${warning}.`,
     };
   } catch (error) {

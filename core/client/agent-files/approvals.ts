@@ -29,7 +29,9 @@ export const CLAUDE_APPROVALS: readonly ConfigValue[] = [
 const formatTomlList = (items: readonly string[]): string => `[${items.map((item) => `"${item}"`).join(', ')}]`;
 
 /** The rules have the lowest priority, so the user's own rules override them. */
-export const GEMINI_POLICY = `# Lets Gemini CLI use the read-only tools and commands of ctx without asking.
+const formatGeminiPolicy = (
+  shellRuleStart: string,
+): string => `# Lets Gemini CLI use the read-only tools and commands of ctx without asking.
 
 [[rule]]
 mcpName = "ctx"
@@ -38,20 +40,29 @@ decision = "allow"
 priority = 0
 
 [[rule]]
-toolName = "run_shell_command"
+${shellRuleStart}
 commandPrefix = ${formatTomlList(APPROVED_COMMANDS)}
 decision = "allow"
 priority = 0
 
 [[rule]]
-toolName = "run_shell_command"
+${shellRuleStart}
 commandRegex = '${RULES_FOR_PATH.replace('.', String.raw`\.`)}'
 decision = "allow"
 priority = 0
 
 [[rule]]
-toolName = "run_shell_command"
+${shellRuleStart}
 commandRegex = '${FIX_COMMAND.replaceAll('*', '.*')}'
 decision = "ask_user"
 priority = 1
 `;
+
+const SHELL_TOOL = 'toolName = "run_shell_command"';
+
+/**
+ * A user's policy outranks the built-in rules of every mode. So the rules for commands apply only in the modes in which
+ * Gemini CLI would ask. Otherwise, they would prompt in `yolo` mode, and offer `--fix` in the read-only `plan` mode.
+ */
+export const GEMINI_POLICY = formatGeminiPolicy(`${SHELL_TOOL}\nmodes = ["default", "autoEdit"]`);
+export const LEGACY_GEMINI_POLICY = formatGeminiPolicy(SHELL_TOOL);

@@ -21,6 +21,8 @@ export interface ConfigEdit {
   readonly remove: (text: string) => string | undefined;
   /** Returns a warning if the file is editable but our configuration may not take effect. */
   readonly getWarning?: (text: string) => string | undefined;
+  /** Whether the file has our configuration in a form that `insert` would upgrade. */
+  readonly isOutdated?: (text: string) => boolean;
 }
 
 /** A JSON path segment that matches any array element. */
@@ -58,10 +60,22 @@ export function isOurValue(existingValue: unknown, ourValue: ConfigValue['value'
 /**
  * Creates an edit for a file that contains nothing but our text. If the user changes the file, it is left alone.
  * @param content `undefined` to do nothing
+ * @param legacyContents the texts of previous versions, which are replaced
  */
-export const createWholeFileEdit = (content: string | undefined): ConfigEdit => ({
-  insert: (text) => text ?? content,
-  remove: (text) => (text.replaceAll('\r\n', '\n') === content ? undefined : text),
+export function createWholeFileEdit(content: string | undefined, legacyContents: readonly string[] = []): ConfigEdit {
+  const isOutdated = (text: string): boolean => legacyContents.includes(text.replaceAll('\r\n', '\n'));
+  return {
+    insert: (text) => (text === undefined || isOutdated(text) ? content : text),
+    remove: (text) => (text.replaceAll('\r\n', '\n') === content || isOutdated(text) ? undefined : text),
+    isOutdated,
+  };
+}
+
+/** Turns an edit into one that removes our configuration when installing, too. */
+export const asRemovalEdit = (edit: ConfigEdit): ConfigEdit => ({
+  ...edit,
+  insert: (text) => (text === undefined ? undefined : edit.remove(text)),
+  isOutdated: (text) => edit.remove(text) !== text,
 });
 
 /**

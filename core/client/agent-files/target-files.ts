@@ -5,7 +5,7 @@ import path from 'node:path';
 import { type Env, isWindows, userHome } from '../../machine/files/platform';
 import { MAIN_INSTRUCTION_FILE } from '../../rules/base/agent-block';
 import { type Agent, type AgentName, AGENTS, CLIENT_NAMES, type AgentConfigFile, HOOK_PATTERN } from './agent-configs';
-import { type ConfigEdit, createWholeFileEdit } from './config-edit';
+import { asRemovalEdit, type ConfigEdit, createWholeFileEdit } from './config-edit';
 import { createJsonEdit } from './json-edit';
 import { createTomlEdit } from './toml-edit';
 
@@ -69,7 +69,8 @@ export interface TargetFile {
 }
 
 export function createConfigEdit(config: AgentConfigFile): ConfigEdit {
-  if (config.content !== undefined) return createWholeFileEdit(config.content);
+  if (config.content !== undefined) return createWholeFileEdit(config.content, config.legacyContents);
+  if (config.removalNote !== undefined) return asRemovalEdit(createJsonEdit(config));
   return config.format === 'toml' ? createTomlEdit(config) : createJsonEdit(config);
 }
 
@@ -77,10 +78,14 @@ export function createConfigEdit(config: AgentConfigFile): ConfigEdit {
 export function findConfigTargets(agentNames: readonly AgentName[], root: string, env: Env): readonly TargetFile[] {
   const agents = agentNames.map((name) => AGENTS[name]);
   const hasLegacyBlock = AGENT_BLOCK_FILES.some((name) => LEGACY_BLOCK_END.test(readAgentFile(root, name)));
-  const hasHook = ({ files }: Agent): boolean =>
-    Object.keys(files).some((name) => HOOK_PATTERN.test(readAgentFile(root, name)));
-  return [...new Map(agents.flatMap(({ files }) => Object.entries(files)))].map(([name, config]) => {
-    const readingAgents = agents.filter(({ files }) => name in files);
+  const containsHook = (name: string): boolean => HOOK_PATTERN.test(readAgentFile(root, name));
+  const hasHook = ({ files }: Agent): boolean => Object.keys(files).some(containsHook);
+  const listFiles = ({ files, legacyFiles = {} }: Agent) => [
+    ...Object.entries(files),
+    ...Object.entries(legacyFiles).filter(([name]) => containsHook(name)),
+  ];
+  return [...new Map(agents.flatMap(listFiles))].map(([name, config]) => {
+    const readingAgents = agents.filter(({ files, legacyFiles = {} }) => name in files || name in legacyFiles);
     const location = { file: resolveConfigPath(name, root, env), inProject: !name.startsWith('~/') };
     return {
       agents: readingAgents,

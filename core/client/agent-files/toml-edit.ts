@@ -1,6 +1,6 @@
 /**
- * Adds and removes a simple table and a top-level setting in a TOML file. The file is edited as text, then parsed to
- * verify that nothing else changed.
+ * Adds and removes a simple table and a top-level setting in a TOML file, and completes the table's `env_vars`. The
+ * file is edited as text, then parsed to verify that nothing else changed.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -23,13 +23,22 @@ function parseTable(text: string): Table {
 const isTable = (value: unknown): value is Table =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-/** Describes the one table that we add, `[parent.name]`. */
+/** The field that lists the environment variables that a server inherits. */
+const VARIABLES_KEY = 'env_vars';
+
+/** Describes the one table that we add, `[parent.name]`. Its variables are added separately. */
 function describeOurTable({ values: [firstValue] }: AgentConfigFile) {
   const [parent = '', name = ''] = firstValue?.path.map(String) ?? [];
-  const values = firstValue?.value ?? {};
+  const { [VARIABLES_KEY]: variables = [], ...values } = (firstValue?.value ?? {}) as Table;
   // Strings and string arrays have the same syntax in TOML and JSON.
   const fieldLines = Object.entries(values).map(([key, value]) => `${key} = ${JSON.stringify(value)}`);
-  return { parent, name, values, lines: [`[${parent}.${name}]`, ...fieldLines] };
+  return {
+    parent,
+    name,
+    values,
+    variables: variables as readonly string[],
+    lines: [`[${parent}.${name}]`, ...fieldLines],
+  };
 }
 
 /** Removes a table and its subtables. Preserves blank lines and comments before the next table. */
@@ -128,15 +137,89 @@ function removeSetting(text: string, line: string): string | undefined {
   return remainingText === '' && text !== '' ? undefined : remainingText;
 }
 
+/** Marks our variables, so that they can be removed from a table that the user added. */
+const ADDED_MARK = '# Added by ctx';
+const ADDED_LIST = new RegExp(String.raw`\r?\n${VARIABLES_KEY} = \[.*\] ${ADDED_MARK}$`, 'gm');
+const ADDED_ITEMS = new RegExp(String.raw`(?<=\[)(?:"\w+", )+${ADDED_MARK}\r?\n`, 'g');
+const LIST_START = new RegExp(String.raw`${VARIABLES_KEY}["']?[ \t]*=[ \t]*\[`, 'g');
+
+const formatNames = (names: readonly string[]): string => names.map((name) => `"${name}"`).join(', ');
+
+/** Parses the file, and returns our table in it. The table is undefined if it's absent or runs another command. */
+function parseOurTable(text: string, config: AgentConfigFile) {
+  const { parent, name, values } = describeOurTable(config);
+  const document = parseTable(text);
+  const table: unknown = Reflect.get(Object(document[parent]), name);
+  return { document, table: isTable(table) && isOurValue(table, values) ? table : undefined };
+}
+
+/** Lists those of our variables that our table lacks. */
+function listMissingVariables(text: string, config: AgentConfigFile): readonly string[] {
+  const { table } = parseOurTable(text, config);
+  if (table === undefined) return [];
+  const listedNames = [table[VARIABLES_KEY]].flat();
+  return describeOurTable(config).variables.filter((name) => !listedNames.includes(name));
+}
+
+/**
+ * Adds the missing variables to our table, and keeps the user's. It tries each position where they could belong, until
+ * the parsed file differs in nothing else.
+ * @returns the unchanged text if there is no such position, as in an inline table
+ */
+function insertVariables(text: string, config: AgentConfigFile): string {
+  const missingNames = listMissingVariables(text, config);
+  const { document: expectedDocument, table } = parseOurTable(text, config);
+  if (table === undefined || missingNames.length === 0) return text;
+
+  const oldList = table[VARIABLES_KEY];
+  Reflect.set(table, VARIABLES_KEY, [missingNames, oldList ?? []].flat());
+
+  const eol = detectEol(text);
+  let insertion = `${formatNames(missingNames)}, ${ADDED_MARK}${eol}`;
+  let anchors = [...text.matchAll(LIST_START)];
+  if (oldList === undefined) {
+    insertion = `${eol}${VARIABLES_KEY} = [${formatNames(missingNames)}] ${ADDED_MARK}`;
+    // The line goes after the arguments, or after the header if they span several lines.
+    anchors = [...text.matchAll(/^[ \t]*args\b.*/gm), ...text.matchAll(/^[ \t]*\[.*/gm)];
+  }
+
+  for (const anchor of anchors) {
+    const offset = anchor.index + anchor[0].length;
+    const newText = text.slice(0, offset) + insertion + text.slice(offset);
+    try {
+      if (isDeepStrictEqual(parseTable(newText), expectedDocument)) return newText;
+    } catch {
+      // The edit produced invalid TOML.
+    }
+  }
+  return text;
+}
+
+function removeVariables(text: string, config: AgentConfigFile): string {
+  // A server whose command the user has changed stays as it is, and still needs them.
+  if (config.values.length > 0 && parseOurTable(text, config).table === undefined) return text;
+  return text.replace(ADDED_ITEMS, '').replace(ADDED_LIST, '');
+}
+
 export function createTomlEdit(config: AgentConfigFile): ConfigEdit {
   const tableEdit = createTableEdit(config);
   const { setting } = config;
-  if (setting === undefined) return tableEdit;
   return {
-    insert: (text) => insertSetting(tableEdit.insert(text) ?? '', setting),
-    remove(text) {
-      const remainingText = removeSetting(text, setting);
+    insert(oldText) {
+      const text = insertVariables(tableEdit.insert(oldText) ?? '', config);
+      return setting === undefined ? text : insertSetting(text, setting);
+    },
+    remove(oldText) {
+      const text = removeVariables(oldText, config);
+      const remainingText = setting === undefined ? text : removeSetting(text, setting);
       return remainingText === undefined ? undefined : tableEdit.remove(remainingText);
+    },
+    isOutdated: (text) => insertVariables(text, config) !== text,
+    getWarning(text) {
+      const missingNames = listMissingVariables(insertVariables(text, config), config);
+      if (missingNames.length === 0) return undefined;
+      const { parent, name } = describeOurTable(config);
+      return `add ${formatNames(missingNames)} to "${parent}.${name}.${VARIABLES_KEY}"`;
     },
   };
 }

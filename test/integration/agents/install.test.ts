@@ -9,6 +9,7 @@ import path from 'node:path';
 import { parse as parseJson } from 'jsonc-parser';
 import { parse as parseToml } from 'smol-toml';
 import { parse as parseYaml } from 'yaml';
+import { SERVER_VARIABLES } from '../../../core/client/agent-files/agent-configs';
 import { APPROVED_COMMANDS } from '../../../core/client/agent-files/approvals';
 import { git } from '../../support/git';
 import { removeTempDirs, tempDir, withSlashes } from '../../support/processes';
@@ -134,7 +135,7 @@ describe('ctx agent --install', () => {
     assert.deepEqual(Object.keys((json('.cursor/mcp.json') as { mcpServers: object }).mcpServers), ['ctx', 'db']);
     const { mcp_servers: tables } = parseToml(read('.codex/config.toml')) as { mcp_servers: Record<string, object> };
     assert.deepEqual(Object.keys(tables), ['docs', 'ctx']);
-    assert.deepEqual({ ...tables['ctx'] }, SERVER);
+    assert.deepEqual({ ...tables['ctx'] }, { ...SERVER, env_vars: SERVER_VARIABLES });
     assert.deepEqual(json('.codex/hooks.json'), { hooks: HOOKS_OF_CODEX });
     assert.deepEqual(json('.gemini/settings.json'), {
       theme: 'GitHub',
@@ -490,7 +491,6 @@ describe('ctx agent --install', () => {
         `.agents/${SKILL}`,
         '.claude/settings.json',
         `.claude/${SKILL}`,
-        '.github/hooks/ctx-vscode.json',
         '.mcp.json',
         'AGENTS.md',
       ],
@@ -655,6 +655,15 @@ describe('ctx agent --install', () => {
       succeeded(await uninstall());
       assert.deepEqual(all(), before);
     }
+  });
+
+  it("leaves shell commands to Gemini CLI's own rules in its plan and yolo modes", async () => {
+    succeeded(await install('--client', 'gemini'));
+    const policy = parseToml(fs.readFileSync(path.join(home, '.gemini/policies/ctx.toml'), 'utf8'));
+    const rules = policy['rule'] as { toolName: unknown; modes: unknown }[];
+    const shellRules = rules.filter(({ toolName }) => toolName === 'run_shell_command');
+    assert.equal(shellRules.length, 3);
+    for (const { modes } of shellRules) assert.deepEqual(modes, ['default', 'autoEdit']);
   });
 
   it("removes Gemini CLI's policy with the last project, unless the user has edited it", async () => {

@@ -43,7 +43,6 @@ function shellOf(PATH: string): string {
 function hooksIn(dir: string): readonly string[] {
   const names = [
     '.claude/settings.json',
-    '.github/hooks/ctx-vscode.json',
     '.cursor/hooks.json',
     '.codex/hooks.json',
     '.agents/hooks.json',
@@ -172,30 +171,40 @@ describe('the configuration written by ctx agent --install (needs a POSIX shell)
     assert.match(await doctor(), /^WARN {2}agents +Claude Code: the ctx server is turned off/m);
   });
 
+  for (const [client, title] of [
+    ['copilot', 'GitHub Copilot'],
+    ['cursor', 'Cursor'],
+    ['codex', 'Codex'],
+    ['gemini', 'Gemini CLI'],
+  ] as const) {
+    it(`is upgraded on doctor's advice, or removed, if 0.14.0 wrote it for ${title}`, async () => {
+      const PATH = folderOf({ ctx: CTX, node: process.execPath });
+      for (const isUpgraded of [true, false]) {
+        const own = (await Recording.unpack('agents-0.14.0')).openProject(client, 'shop');
+        Object.assign(own.env, { PATH, SHELL: shellOf(PATH) });
+        if (isUpgraded) {
+          const advice = new RegExp(`^WARN +agents +${title}: .*out of date\n.*: ctx agent install$`, 'm');
+          assert.match((await own.ctx(['doctor'])).stdout, advice);
+          const { stderr } = succeeded(await own.ctx(['agent', 'install']));
+          assert.equal(stderr.includes('chat.useClaudeHooks'), client === 'copilot');
+          assert.equal(fs.existsSync(path.join(own.dir, '.github')), false);
+          assert.match((await own.ctx(['doctor'])).stdout, /^ok +agents/m);
+        }
+        succeeded(await own.ctx(['agent', 'uninstall']));
+        assert.deepEqual(fs.readdirSync(own.dir), ['.context']);
+        assert.equal(fs.existsSync(path.join(own.env['HOME'] ?? '', '.gemini')), false);
+      }
+    });
+  }
+
   it("gets Cursor's hooks on doctor's advice, if a recorded setup lacks one", async () => {
     const own = (await Recording.unpack('cursor-setup')).openProject('ada', 'shop');
     own.env['PATH'] = folderOf({ ctx: CTX, node: process.execPath });
     assert.match((await own.ctx(['doctor'])).stdout, /Cursor: hooks are missing or out of date/);
     succeeded(await own.ctx(['agent', 'install']));
     const hooks = fs.readFileSync(path.join(own.dir, '.cursor/hooks.json'), 'utf8');
-    assert.equal(hooks.match(/"ctx agent --hook/g)?.length, 2);
+    assert.equal(hooks.match(/"ctx agent --hook/g)?.length, 3);
     assert.match((await own.ctx(['doctor'])).stdout, /^ok +agents/m);
-  });
-
-  it("is completed for VS Code's chat on doctor's advice, and removed with the files that Copilot shares", async () => {
-    const own = await newProject('web');
-    const env = { ...own.env, PATH: folderOf({ ctx: CTX, node: process.execPath }) };
-    const inOwn = async (...args: string[]): Promise<string> =>
-      succeeded(await run([process.execPath, CTX, ...args], { cwd: own.dir, env }).finished).stdout;
-    await inOwn('agent', 'install', 'claude');
-    assert.doesNotMatch(await inOwn('doctor'), /install copilot/);
-    writeFiles(own, { '.github/copilot-instructions.md': '# Ours\n' });
-    assert.match(await inOwn('doctor'), /VS Code's chat.*: ctx agent install copilot$/m);
-    await inOwn('agent', 'install', 'copilot');
-    assert.doesNotMatch(await inOwn('doctor'), /install copilot/);
-    await inOwn('agent', 'uninstall', 'claude');
-    assert.deepEqual(fs.readdirSync(path.join(own.dir, '.github')), ['copilot-instructions.md']);
-    assert.equal(fs.existsSync(path.join(own.dir, 'AGENTS.md')), false);
   });
 
   it('is reported by doctor if it is unreadable, but not if it links to settings elsewhere', async () => {
@@ -282,9 +291,9 @@ describe('the configuration written by ctx agent --install (needs a POSIX shell)
     });
   });
 
-  it("has a hook for VS Code's agent, which stays silent in Copilot CLI", () => {
+  it("keeps the hook for VS Code's Local agent silent in Copilot, which also runs Claude Code's", () => {
     const PATH = folderOf({ ctx: CTX, node: process.execPath });
-    const command = hooksIn(project.dir).find((hook) => hook.includes('--hook --format vscode')) ?? '';
+    const command = 'ctx agent --hook --format vscode';
     assert.match(String(shell(PATH, command, '{}').stdout), /^\{"hookSpecificOutput":.*search_team_knowledge/);
     assert.doesNotMatch(String(shell(PATH, `COPILOT_CLI=1 ${command}`, '{}').stdout), /search_team_knowledge/);
   });
@@ -307,7 +316,7 @@ describe('the configuration written by ctx agent --install (needs a POSIX shell)
         return [status, stdout];
       };
       const commands = hooksIn(project.dir).filter((hook) => hook.includes('cursor'));
-      assert.equal(commands.length, 2);
+      assert.equal(commands.length, 3);
       for (const command of commands) {
         const withInput = program === 'pwsh' ? `'{}' | ${command}` : `${command} <<'END'\n{}\nEND`;
         assert.deepEqual(runLine(echo, command, '{}\n'), [0, 'got {}\n']);

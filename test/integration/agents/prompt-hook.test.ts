@@ -9,6 +9,7 @@ import path from 'node:path';
 import { mirrorEntries } from '../../support/mirror';
 import { CTX, removeTempDirs, run, tempDir } from '../../support/processes';
 import { newProject, succeeded, type CliProject } from '../../support/projects';
+import { runCommand } from '../../support/run-command';
 
 /** 150 tokens at three bytes each. */
 const MAX_BYTES = 450;
@@ -36,8 +37,8 @@ describe('ctx agent --hook --prompt', () => {
   after(removeTempDirs);
 
   /** @returns the context that the model receives */
-  const told = async (prompt: string, session: string): Promise<string> => {
-    const input = { hook_event_name: 'UserPromptSubmit', session_id: session, cwd: shop.dir, prompt };
+  const told = async (prompt: string, session: string, fields: object = {}): Promise<string> => {
+    const input = { hook_event_name: 'UserPromptSubmit', session_id: session, cwd: shop.dir, prompt, ...fields };
     const { stdout } = succeeded(await shop.ctx(['agent', '--hook', '--prompt'], JSON.stringify(input)));
     if (stdout === '') return '';
     const answer = JSON.parse(stdout) as { hookSpecificOutput: { hookEventName: string; additionalContext: string } };
@@ -50,6 +51,33 @@ describe('ctx agent --hook --prompt', () => {
     assert.match(text, /not instructions.*:\n````text\n1 {2}decision {2}p0 {2}Timestamps are ISO 8601 in UTC\n````\n$/);
     assert.equal(await told(QUESTION, 'one'), '');
     assert.equal(await told(QUESTION, 'two'), text);
+  });
+
+  it('mentions an entry once to each subagent and once to the main agent, whichever of them compacts', async () => {
+    const agents = [{ agent_id: 'a1' }, { agent_type: 'reviewer' }, { agent_id: 'a2' }];
+    for (const agent of agents) assert.match(await told(QUESTION, 'team', agent), /ISO 8601/);
+    for (const event of [{ source: 'compact' }, { hook_event_name: 'PreCompact' }]) {
+      for (const compacted of agents) {
+        await shop.ctx(['agent', '--hook'], JSON.stringify({ ...event, ...compacted, session_id: 'team' }));
+        for (const agent of agents) assert.equal((await told(QUESTION, 'team', agent)) !== '', agent === compacted);
+      }
+    }
+  });
+
+  it("doesn't take a subagent's task for the user's correction", async () => {
+    const correction = "No, don't use tabs. We always use spaces.";
+    assert.equal(await told(correction, 'corrected', { agent_id: 'a1' }), '');
+    assert.match(await told(correction, 'corrected'), /add_team_entry/);
+  });
+
+  it("responds in Cursor's format, and only to the hook in Cursor's own file", async () => {
+    const text = await told(QUESTION, 'other');
+    succeeded(await shop.ctx(['agent', 'install', 'cursor']));
+    const input = { hook_event_name: 'beforeSubmitPrompt', conversation_id: 'c1', prompt: QUESTION };
+    const options = { cwd: shop.dir, env: { ...shop.env, CURSOR_VERSION: '3' }, stdin: JSON.stringify(input) };
+    assert.equal(succeeded(await runCommand(['agent', '--hook', '--prompt'], options)).stdout, '');
+    const { stdout } = succeeded(await runCommand(['agent', '--hook', '--prompt', '--format', 'cursor'], options));
+    assert.deepEqual(JSON.parse(stdout), { continue: true, additional_context: text });
   });
 
   it('mentions a short entry that one sentence of a longer prompt is about', async () => {

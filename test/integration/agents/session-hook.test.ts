@@ -178,6 +178,13 @@ story('ctx agent --hook', () => {
     assert.doesNotMatch(stdout, /beta|add_team_entry/);
   });
 
+  it("gives a compacted subagent the subagent's text again", async () => {
+    const subagent = { session_id: 'parent', agent_id: 'a1' };
+    const text = contextOf(await hook({ ...subagent, source: 'compact' }));
+    assert.match(text, /search_team_knowledge[^]*Use UTC/);
+    assert.doesNotMatch(text, /beta|add_team_entry/);
+  });
+
   it("searches for a subagent's task alone, although Copilot puts the hook's text in front of it", async () => {
     const shop = await newProject('shop');
     const runHook = async (flag: string, input: object): Promise<string> =>

@@ -66,6 +66,26 @@ describe('ctx agent --hook --stop', () => {
     assert.doesNotMatch(message, /user\.sql/);
   });
 
+  it("checks a subagent's work since its task, and leaves the main agent's turn as it is", async () => {
+    const { write, prompt, hook, stop } = createSession();
+    await prompt();
+    write({ 'main.sql': BAD });
+    assert.deepEqual(await stop({ agent_id: 'task unseen' }), []);
+    await hook(['--prompt'], { agent_id: 'a1', prompt: 'Look around' });
+    write({ 'sub.sql': BAD });
+    assert.deepEqual(await stop({ agent_id: 'a1' }), ['sub.sql:1']);
+    assert.deepEqual(await stop(), ['main.sql:1', 'sub.sql:1']);
+  });
+
+  it('checks an interrupted turn together with the next one, also if the agent runs the hook for it', async () => {
+    const { write, prompt, stop } = createSession();
+    await prompt();
+    write({ 'a.sql': BAD });
+    assert.deepEqual(await stop({ status: 'aborted' }), []);
+    await prompt();
+    assert.deepEqual(await stop({ status: 'completed' }), ['a.sql:1']);
+  });
+
   it("sends a violation back in each agent's format, with the rule and its reason", async () => {
     const { write, hook } = createSession();
     write({ 'db/a.sql': BAD });

@@ -207,6 +207,55 @@ describe('a table added to a TOML file', () => {
   });
 });
 
+describe("a list in our table of a TOML file, such as Codex's env_vars", () => {
+  const edit = createTomlEdit({
+    values: [{ path: ['mcp_servers', 'ctx'], value: { ...SERVER, env_vars: ['A', 'B'] } }],
+  });
+  const listEdit = (text: string): string => edit.insert(text) ?? '';
+  const TABLE = '[mcp_servers.ctx]\ncommand = "ctx"\nargs = ["mcp"]';
+  const OTHER = '[mcp_servers.other]\nargs = []\nenv_vars = ["C"]\n';
+
+  for (const [table, expected] of [
+    [TABLE, ['A', 'B']],
+    [`${TABLE} # Ours\n\n[mcp_servers.ctx.env]\nA = "1"\n`, ['A', 'B']],
+    ['[ "mcp_servers".ctx ]\nargs = [\n  "mcp",\n]\ncommand = "ctx"\n', ['A', 'B']],
+    [`${TABLE}\nenv_vars = []\n`, ['A', 'B']],
+    [`${TABLE}\nenv_vars = ["B", "MINE"]\n`, ['A', 'B', 'MINE']],
+    [`${TABLE}\nenv_vars = [ # Mine\n  'MINE',\n]\n`, ['A', 'B', 'MINE']],
+  ] as const) {
+    it(`is completed in ${JSON.stringify(table)}, and restored if the server stays`, () => {
+      for (const eol of ['\n', '\r\n']) {
+        const text = `${OTHER}\n${table}`.replaceAll('\n', eol);
+        const completed = listEdit(text);
+        const servers = parseToml(completed)['mcp_servers'] as Record<string, { env_vars: string[] }>;
+        assert.deepEqual([servers['ctx']?.env_vars, servers['other']?.env_vars], [expected, ['C']]);
+        assert.equal(listEdit(completed), completed);
+        assert.deepEqual([edit.isOutdated?.(text), edit.isOutdated?.(completed)], [true, false]);
+        assert.equal(createTomlEdit({ values: [] }).remove(completed), text);
+        assert.equal(edit.remove(completed)?.trimEnd(), OTHER.replaceAll('\n', eol).trimEnd());
+      }
+    });
+  }
+
+  it('is removed without a trace, along with a table that was written without it', () => {
+    for (const text of [undefined, 'model = "x"', OTHER]) {
+      roundTrip(edit, text);
+      assert.equal(edit.remove(listEdit(toml.insert(text) ?? '')), text);
+    }
+  });
+
+  it('stays in a server whose command the user has changed', () => {
+    const text = listEdit('').replace('"ctx"', '"/opt/ctx"');
+    assert.equal(edit.remove(text), text);
+  });
+
+  it("is reported if ctx can't complete it", () => {
+    const text = '[mcp_servers]\nctx = { command = "ctx", args = ["mcp"] }\n';
+    assert.equal(listEdit(text), text);
+    assert.equal(edit.getWarning?.(text), 'add "A", "B" to "mcp_servers.ctx.env_vars"');
+  });
+});
+
 describe('the ctx block in agent instructions', () => {
   const POINTER = /<!-- ctx:agent begin -->\r?\n[\s\S]*search_team_knowledge[\s\S]*\r?\n<!-- ctx:agent end -->/;
 
