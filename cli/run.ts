@@ -21,8 +21,7 @@ const EVERYDAY_COMMANDS: CommandGroups = { 'Everyday commands': Object.keys(SUMM
 /** The other commands in `ctx --help`. Unlisted commands are either aliases or servers that other programs start. */
 const OTHER_COMMANDS: CommandGroups = {
   'Set up': ['join', 'import', 'agent', 'ci', 'completion', 'doctor', 'uninstall'],
-  Entries: ['list', 'history', 'accept', 'withdraw', 'delete', 'task', 'retract'],
-  Respond: ['reply', 'flag'],
+  Entries: ['list', 'history', 'task', 'flag', 'retract', 'delete', 'withdraw'],
   Hub: ['projects', 'sync', 'open', 'connection', 'hub'],
 };
 
@@ -31,6 +30,7 @@ Examples:
   $ ctx init --share
   $ ctx add decision "Use Stripe" -m "Cheapest for EU cards" --share
   $ ctx feed
+  $ ctx reply 12 --agree
   $ ctx search time zones
 
 Command help: ctx <command> --help

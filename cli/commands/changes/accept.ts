@@ -22,6 +22,7 @@ import { getTerminalStyle } from '../../common/terminal-style';
 import type { CommandContext } from '../common/command-context';
 import { openCurrentCheckout, requireOwnId } from '../common/own-item';
 import { describeOutcome, reportHeld, reportShares, shareOutcomeToJson } from '../common/share-report';
+import { SUMMARIES } from '../common/summaries';
 import { quoteReply } from '../feed/feed-text';
 
 const toJson = ({ id, title, outcome }: StepResult): object => ({
@@ -126,7 +127,7 @@ Examples:
   $ ctx accept 12 -m "Billing moves last, in March."`;
 
 export function addTo(program: Command, context: CommandContext): void {
-  addCommand(program, 'accept', 'Make a proposal, draft or earlier decision current', HELP)
+  addCommand(program, 'accept', SUMMARIES.accept, HELP)
     .argument('<id>', IDENTIFIER_HELP)
     .option('-m, --message <outcome>', 'Record the outcome, and who agreed and objected')
     .option('--json', 'Print the result as JSON')

@@ -7,6 +7,8 @@ export const SUMMARIES = {
   search: 'Search entries and guides from all projects',
   why: 'Show the entries about a file',
   show: 'Show an entry',
+  reply: 'Reply to an entry, or agree or object',
+  accept: 'Make a proposal, draft or earlier decision current',
   status: 'Show queued entries and unshared changes',
   share: 'Send queued entries (use --changed to send edits)',
   review: 'Find entries that may be out of date',

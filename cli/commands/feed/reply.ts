@@ -23,6 +23,7 @@ import { explainUnsentNote, lookUpQuietly } from '../../common/unsent-note';
 import type { CommandContext } from '../common/command-context';
 import { resolveEntryOrLink } from '../common/entry-lookup';
 import { reportMentions } from '../common/share-report';
+import { SUMMARIES } from '../common/summaries';
 
 const DRAFT_NAME = 'reply.md';
 const ACTIONS = { reply: 'Replied to', agree: 'Agreed to', object: 'Objected to' } as const;
@@ -125,7 +126,7 @@ Examples:
   $ ctx reply 12 --object "It doubles the label formats."`;
 
 export function addTo(program: Command, { io }: CommandContext): void {
-  allowLeadingDash(addCommand(program, 'reply', 'Reply to an entry, or agree or object', HELP))
+  allowLeadingDash(addCommand(program, 'reply', SUMMARIES.reply, HELP))
     .argument('<id>', IDENTIFIER_HELP)
     .argument('[text...]', 'The reply, or - for standard input')
     .option('--agree', 'Agree to the proposal')
