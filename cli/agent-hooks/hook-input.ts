@@ -1,6 +1,7 @@
 /** Reads what an agent passes to a hook, and works out which agent it is. Field names differ between agents. */
 
 import { fileURLToPath } from 'node:url';
+import { HOOK_INPUT } from '../../core/base/input-limits';
 import type { ProgramIo } from '../../core/base/program-io';
 import { tryParseJson } from '../../core/base/try-parse-json';
 import { removeSubagentStart } from '../../core/integrations/agent/session-start';
@@ -122,6 +123,7 @@ export function parseHookInput(fields: Readonly<Record<string, unknown>>, option
 export async function readHookInput(options: HookOptions, io: ProgramIo): Promise<HookInput> {
   // `trim` also removes the byte order mark that PowerShell adds.
   const isComplete = (text: string): boolean => text.trim().endsWith('}') && tryParseJson(text.trim()) !== undefined;
-  const text = io.stdinIsTty ? '' : (await io.readStdin({ idleMs: INPUT_IDLE_MS, isComplete })).trim();
+  const wait = { idleMs: INPUT_IDLE_MS, isComplete };
+  const text = io.stdinIsTty ? '' : (await io.readStdin({ limit: HOOK_INPUT, wait })).trim();
   return parseHookInput((text === '' ? {} : (JSON.parse(text) ?? {})) as Record<string, unknown>, options, io.env);
 }

@@ -8,8 +8,10 @@ import os from 'node:os';
 import path from 'node:path';
 import { requireText, normalizeNewlines } from '../../core/base/decode';
 import { HubError } from '../../core/base/errors';
+import { ENTRY_INPUT } from '../../core/base/input-limits';
 import type { ProgramIo } from '../../core/base/program-io';
 import { withFileErrors } from '../../core/machine/files/file-errors';
+import { checkEntrySize, readInputFile } from '../../core/machine/files/read-input';
 import { readGitEditor } from '../../core/machine/git/config';
 import type { Prompter } from '../../core/machine/terminal/prompter';
 import { hasKeyboard, type InputFlags } from '../../core/machine/terminal/prompts';
@@ -31,10 +33,11 @@ export const writeDraftFile = (name: string, text: string): string =>
     return file;
   });
 
-/** @throws HubError `bad_data` if the editor saved it in a legacy encoding */
-function readDraftFile(file: string): string {
-  const bytes = withFileErrors('read', file, () => fs.readFileSync(file));
-  return normalizeNewlines(requireText(bytes));
+/** @throws HubError `bad_data` if the editor saved it in a legacy encoding, or `too_large` */
+async function readDraftFile(file: string): Promise<string> {
+  const text = requireText(await readInputFile(file, ENTRY_INPUT));
+  checkEntrySize(text, 'The text');
+  return normalizeNewlines(text);
 }
 
 interface EditorSession<T> {
@@ -125,7 +128,7 @@ export async function editText<T>(
         io.stderr(`${sanitizeLine(describeEarlyReturn(editor))}\n`);
 
       try {
-        const newText = readDraftFile(file);
+        const newText = await readDraftFile(file);
         const isCanceled = newText.trim() === '' || (isUnchanged(newText) && !(acceptsUnchanged && wasSaved()));
         const result = isCanceled ? undefined : await save(newText, file);
         isDraftNeeded = mayBeOpen;

@@ -3,6 +3,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { getErrorMessage } from '../../core/base/errors';
+import { MAX_CONTENT_BYTES } from '../../core/base/limits';
 import { instructionEdit } from '../../core/client/agent-files/instruction-block';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { isImportable } from '../../core/documents/records/formats/source-locations';
@@ -56,7 +57,7 @@ async function readSource(
     return skip(`Not imported: ctx reads Markdown, AsciiDoc and reStructuredText, but not ${path.extname(file)}.`);
 
   try {
-    const bytes = (await readRegularFile(file))?.bytes ?? Buffer.alloc(0);
+    const bytes = (await readRegularFile(file, MAX_CONTENT_BYTES))?.bytes ?? Buffer.alloc(0);
     const text = removeOwnBlock(decodeSource(bytes));
     // A copy in `.context` would lose the mark, and be shared like any entry.
     if (hasPrivateMark(file, text)) return skip(MARKED_REASON);

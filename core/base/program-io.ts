@@ -1,12 +1,13 @@
 /** The interface for running a command-line program from a process, a test or another bundle. */
 
 import type { AskGit } from './ask-git';
+import type { InputLimit } from './input-limits';
 
 export interface ProgramIo {
   readonly stdout: (text: string) => void;
   readonly stderr: (text: string) => void;
-  /** Reads all of stdin, and throws `bad_data` unless it is text. With `wait`, may return before stdin is closed. */
-  readonly readStdin: (wait?: StdinWait) => Promise<string>;
+  /** Reads all of stdin. Throws `bad_data` unless it is text, and `too_large` as soon as it exceeds its limit. */
+  readonly readStdin: (options?: StdinOptions) => Promise<string>;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly cwd: string;
   readonly stdinIsTty: boolean;
@@ -23,8 +24,14 @@ export interface ProgramIo {
   readonly askGit?: AskGit | undefined;
 }
 
+export interface StdinOptions {
+  /** The default suits a token or a URL. */
+  readonly limit?: InputLimit;
+  readonly wait?: StdinWait;
+}
+
 /** When to stop reading from a caller that may leave stdin open. */
-export interface StdinWait {
+interface StdinWait {
   /** The maximum time without new input. */
   readonly idleMs: number;
   readonly isComplete: (text: string) => boolean;

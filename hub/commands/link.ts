@@ -13,7 +13,7 @@ import { isRepositoryClient } from '../../core/model/protocol/roles';
 import { parseWithSchema } from '../../core/model/protocol/schemas';
 import { addHubCommand, type CommandRun, formatTable, type HubCommandContext } from './command-helpers';
 import { addRemoteFlags, type HubFlags, requestHub } from './hub-request';
-import { DEFAULT_ISSUERS, parseRepositoryList, readRepositoryList, type RepositoryInfo } from './repository-list';
+import { DEFAULT_ISSUERS, readRepositoryList, type RepositoryInfo } from './repository-list';
 import { warnOfUnconfirmedNodes } from './unconfirmed-nodes';
 
 type RepositoryFlag = 'codeHost' | 'repository' | 'repositoryId' | 'ownerId';
@@ -67,8 +67,7 @@ async function readRepositories({ flags, io }: CommandRun<LinkFlags>): Promise<r
         'usage',
         '--from cannot be combined with --code-host, --repository, --repository-id or --owner-id.',
       );
-    if (from === '-') return parseRepositoryList(await io.readStdin(), 'Standard input');
-    return readRepositoryList(path.resolve(io.cwd, from), escapeLine(from));
+    return readRepositoryList(from, io);
   }
 
   if (repositoryId === undefined || ownerId === undefined)

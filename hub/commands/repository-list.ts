@@ -1,18 +1,16 @@
 /** Reads the list of repositories for `ctx hub link`, as the REST API of GitHub or GitLab returns it. */
 
-import type { Stats } from 'node:fs';
 import * as z from 'zod';
 import { decodeLeniently } from '../../core/base/decode';
 import { HubError } from '../../core/base/errors';
+import { REPOSITORIES_INPUT } from '../../core/base/input-limits';
+import type { ProgramIo } from '../../core/base/program-io';
 import { tryParseJson } from '../../core/base/try-parse-json';
-import { withFileErrors } from '../../core/machine/files/file-errors';
-import { readChecked } from '../../core/machine/files/regular-file';
+import { readFileOrStdin, STDIN_NAME } from '../../core/machine/files/read-input';
 import { escapeLine } from '../../core/model/entry/untrusted-text';
 import type { LinkHost, RepositoryLink } from '../../core/model/protocol/repository-link';
 
 const MAX_REPOSITORIES = 1_000;
-/** GitHub describes a repository in about 6 kB, and UTF-16 doubles that. */
-const MAX_FILE_MIB = 32;
 const MAX_QUOTED_LENGTH = 200;
 
 export const DEFAULT_ISSUERS: Readonly<Record<LinkHost, string>> = {
@@ -126,12 +124,8 @@ export function parseRepositoryList(text: string, source: string): readonly Repo
   return items.map((item, index) => ({ ...parseRepository(item, `${source}: item ${index + 1}`), isListed }));
 }
 
-export function readRepositoryList(file: string, source: string): readonly RepositoryInfo[] {
-  const checkStats = (stats: Stats): void => {
-    if (!stats.isFile()) throw createListError(`${source} is not a regular file`, 'To read from a pipe, use --from -');
-    if (stats.size > MAX_FILE_MIB * 1024 * 1024)
-      throw new HubError('usage', `${source} is larger than ${MAX_FILE_MIB} MiB. Link its repositories in parts.`);
-  };
-  const { bytes } = withFileErrors('read', file, () => readChecked(file, 0, checkStats));
-  return parseRepositoryList(decodeLeniently(bytes), source);
+/** @param source a path, or `-` for standard input */
+export async function readRepositoryList(source: string, io: ProgramIo): Promise<readonly RepositoryInfo[]> {
+  const text = await readFileOrStdin(source, REPOSITORIES_INPUT, io, decodeLeniently);
+  return parseRepositoryList(text, source === '-' ? STDIN_NAME : escapeLine(source));
 }

@@ -1,15 +1,14 @@
 /** Reads the text of a new entry from flags, a Markdown file, a JSON file or standard input. Flags take precedence. */
 
-import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { Option } from 'commander';
-import { requireText } from '../../../core/base/decode';
 import { HubError, getErrorMessage } from '../../../core/base/errors';
+import { ENTRY_INPUT } from '../../../core/base/input-limits';
 import type { ProgramIo } from '../../../core/base/program-io';
 import { shellQuote } from '../../../core/base/shell-quote';
 import type { NewEntry } from '../../../core/client/operations/change';
 import type { ParsedDocument } from '../../../core/documents/authoring/entry-document';
-import { rethrowFileError } from '../../../core/machine/files/file-errors';
+import { checkEntrySize, readFileOrStdin, STDIN_NAME } from '../../../core/machine/files/read-input';
 import type { InputFlags } from '../../../core/machine/terminal/prompts';
 import type { EntryInput } from '../../../core/model/context-files/model';
 import type { EntryType } from '../../../core/model/entry/entry';
@@ -95,16 +94,6 @@ export function formatCustomOptions(type: EntryType, options: AddFlags): string 
   return text;
 }
 
-export async function readFileOrStdin(source: string, io: ProgramIo): Promise<string> {
-  if (source === '-') {
-    if (io.stdinIsTty)
-      throw new HubError('usage', 'Standard input is a terminal. Pipe the text in, or specify a file.');
-    return io.readStdin();
-  }
-  const file = path.resolve(io.cwd, source);
-  return requireText(await fsp.readFile(file).catch(rethrowFileError('read', file)), file);
-}
-
 function parseJson(text: string, source: string): object {
   let value: unknown;
   try {
@@ -138,6 +127,7 @@ function parseJsonInput(type: EntryType, text: string, source: string): Partial<
       throw new HubError('bad_data', `${source}: "${name}" must be a string.`);
     values.push([name, isListField(field) ? texts : (texts[0] ?? '')]);
   }
+  checkEntrySize(values.flatMap(([, value]) => value).join(''), source);
   return toInput(type, values);
 }
 
@@ -152,13 +142,14 @@ async function readInputFile(
     throw new HubError('usage', message);
   }
   if (jsonFile !== undefined) {
-    const sourceName = jsonFile === '-' ? 'Standard input' : jsonFile;
-    return parseJsonInput(type, await readFileOrStdin(jsonFile, io), sourceName);
+    const sourceName = jsonFile === '-' ? STDIN_NAME : jsonFile;
+    return parseJsonInput(type, await readFileOrStdin(jsonFile, ENTRY_INPUT, io), sourceName);
   }
 
   const markdownSource = title === '-' ? '-' : file;
   if (markdownSource === undefined) return {};
-  const text = await readFileOrStdin(markdownSource, io);
+  const text = await readFileOrStdin(markdownSource, ENTRY_INPUT, io);
+  checkEntrySize(text, markdownSource === '-' ? STDIN_NAME : markdownSource);
 
   // Import the Markdown parsers only now, because they are slow to load.
   const { parseNewBody, parseNewDocument } = await import('../../../core/documents/authoring/entry-document');

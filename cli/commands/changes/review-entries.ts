@@ -3,10 +3,10 @@
  * ways to ask for an entry.
  */
 
-import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { decodeLeniently } from '../../../core/base/decode';
 import { HubError } from '../../../core/base/errors';
+import { ANSWERS_INPUT } from '../../../core/base/input-limits';
 import type { ProgramIo } from '../../../core/base/program-io';
 import type { Catalog } from '../../../core/client/catalog/catalog';
 import { CodeLinks } from '../../../core/client/catalog/code-links';
@@ -18,7 +18,7 @@ import { checkLog, checkLogChange } from '../../../core/client/review/check-log'
 import { reviewDiff, reviewProject, addFlagFindings, findUnmergedFindings } from '../../../core/client/review/review';
 import { addUnmergedWork } from '../../../core/client/review/unmerged-work';
 import { parseSpreadsheet, type SheetLayout, type SheetRecord } from '../../../core/machine/command-line/spreadsheet';
-import { rethrowFileError } from '../../../core/machine/files/file-errors';
+import { readFileOrStdin, STDIN_NAME } from '../../../core/machine/files/read-input';
 import { buildDiffArgs } from '../../../core/machine/git/diff';
 import { isEntryId } from '../../../core/model/entry/entry';
 import { getWarnings, formatWarning } from '../../../core/model/entry/entry-warnings';
@@ -54,7 +54,6 @@ import {
 import { type StepProgress, withStepProgress } from '../../common/step-progress';
 import { syncBeforeRead } from '../../common/sync-before-read';
 import { formatUnmergedAnswers, formatWithdrawAnswer, looksAbandoned } from '../../common/unmerged-answers';
-import { readFileOrStdin } from '../add/add-input';
 import { type CommandContext, requireCurrentProject } from '../common/command-context';
 import { openCurrentCheckout, requireOwnId } from '../common/own-item';
 import { reportHeld, reportRejections } from '../common/share-report';
@@ -327,11 +326,8 @@ const ANSWERS_LAYOUT: SheetLayout = {
  * @throws HubError `bad_data` if any row is incomplete
  */
 async function readAnswersFile(source: string, io: ProgramIo): Promise<readonly SheetRecord[]> {
-  const file = path.resolve(io.cwd, source);
-  const [sourceLabel, text] =
-    source === '-'
-      ? ['Standard input', await readFileOrStdin(source, io)]
-      : [source, decodeLeniently(await fsp.readFile(file).catch(rethrowFileError('read', file)))];
+  const text = await readFileOrStdin(source, ANSWERS_INPUT, io, decodeLeniently);
+  const sourceLabel = source === '-' ? STDIN_NAME : source;
   const rows = parseSpreadsheet(text, sourceLabel, ANSWERS_LAYOUT);
   const incompleteRow = rows.find(({ key, values }) => key === '' || values.length === 0);
   if (incompleteRow === undefined) return rows;

@@ -3,8 +3,10 @@
 import type { Command } from 'commander';
 import { COLOR_CODES_NOTICE, hasColorCodes } from '../../../core/base/color-codes';
 import { HubError, onHubError } from '../../../core/base/errors';
+import { REPLY_INPUT } from '../../../core/base/input-limits';
 import type { ProgramIo } from '../../../core/base/program-io';
 import { shellCommand } from '../../../core/base/shell-quote';
+import { readFileOrStdin } from '../../../core/machine/files/read-input';
 import { createPrompter } from '../../../core/machine/terminal/prompts';
 import { editText, writeDraftFile } from '../../common/draft-file';
 import { IDENTIFIER_HELP } from '../../common/entry-options';
@@ -34,7 +36,7 @@ async function readText(words: readonly string[], { file }: ReplyFlags, io: Prog
   if (file !== undefined && words.length > 0) throw new HubError('usage', 'Pass either a text or --file, not both.');
   const text = words.join(' ');
   const readsStdin = text === '-' || (words.length === 0 && io.stdinIsRedirected === true);
-  if (file !== undefined || readsStdin) return (await import('../add/add-input')).readFileOrStdin(file ?? '-', io);
+  if (file !== undefined || readsStdin) return readFileOrStdin(file ?? '-', REPLY_INPUT, io);
   return words.length === 0 ? undefined : text;
 }
 

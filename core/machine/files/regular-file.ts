@@ -57,11 +57,11 @@ export function readChecked(file: string, flags = 0, validateStats?: (stats: Sta
  * Returns `undefined` if the file is missing.
  * @throws HubError `cannot_create`, `too_large` or `io_failed`
  */
-export function readRegularFile(file: string) {
+export function readRegularFile(file: string, maxBytes = MAX_FILE_BYTES) {
   const validateStats = (stats: Stats): void => {
     if (!stats.isFile()) throw createNotAFileError(file, stats);
-    const problem = `${file} is ${stats.size} bytes, which exceeds the limit of ${MAX_FILE_BYTES}`;
-    if (stats.size > MAX_FILE_BYTES) throw new HubError('too_large', `${problem}. Shorten it.`);
+    const problem = `${file} is ${stats.size} bytes, which exceeds the limit of ${maxBytes}`;
+    if (stats.size > maxBytes) throw new HubError('too_large', `${problem}. Shorten it.`);
   };
   const readPromise = Promise.resolve().then(() => readChecked(file, NO_FOLLOW, validateStats));
   return readPromise.catch(ignoreErrno('ENOENT')).catch(rethrowFileError('read', file));

@@ -2,16 +2,26 @@
 
 import fs from 'node:fs';
 import type readline from 'node:readline';
-import { Writable } from 'node:stream';
+import { addAbortSignal, Writable } from 'node:stream';
 import { requireText } from '../../base/decode';
 import { HubError } from '../../base/errors';
-import type { ProgramIo, StdinWait } from '../../base/program-io';
+import { SHORT_INPUT } from '../../base/input-limits';
+import type { ProgramIo, StdinOptions } from '../../base/program-io';
 import { toFileError, withFileErrors } from '../files/file-errors';
+import { limitChunks, STDIN_NAME } from '../files/read-input';
+import { AnswerTimer } from './answer-timer';
 import { exitWhenSafe } from './exit-guard';
 
-async function readStdin(waitOptions?: StdinWait): Promise<string> {
+/** Testing a longer input after every chunk would take quadratic time, so it is read until it ends or is idle. */
+const MAX_TESTED_BYTES = 1024 * 1024;
+
+/** @param signal set if the command handles signals itself, so that Ctrl-C wouldn't end it */
+async function readStdin(options: StdinOptions, signal: AbortSignal | undefined): Promise<string> {
+  const { limit = SHORT_INPUT, wait: waitOptions } = options;
   const chunks: Buffer[] = [];
+  let byteCount = 0;
   const { stdin } = process;
+  if (signal !== undefined) addAbortSignal(signal, stdin);
   const getText = (): string => Buffer.concat(chunks).toString('utf8');
 
   let timer: NodeJS.Timeout | undefined;
@@ -24,20 +34,22 @@ async function readStdin(waitOptions?: StdinWait): Promise<string> {
   }
 
   try {
-    for await (const chunk of stdin as AsyncIterable<Buffer>) {
+    for await (const chunk of limitChunks(stdin, STDIN_NAME, limit)) {
       chunks.push(chunk);
+      byteCount += chunk.length;
       timer?.refresh();
       // A full buffer means that more input follows, so skip the test.
-      if (chunk.length < stdin.readableHighWaterMark && waitOptions?.isComplete(getText()) === true) break;
+      const mayBeComplete = chunk.length < stdin.readableHighWaterMark && byteCount <= MAX_TESTED_BYTES;
+      if (mayBeComplete && waitOptions?.isComplete(getText()) === true) break;
     }
   } catch (error) {
-    if (!stdin.destroyed || waitOptions === undefined) throw error;
+    if (error instanceof HubError || !stdin.destroyed || waitOptions === undefined) throw error;
   } finally {
     clearTimeout(timer);
   }
 
   // A caller that leaves the input open may have stopped in the middle of a character.
-  return waitOptions === undefined ? requireText(Buffer.concat(chunks), 'Standard input') : getText();
+  return waitOptions === undefined ? requireText(Buffer.concat(chunks), STDIN_NAME) : getText();
 }
 
 function isStdinRedirected(): boolean {
@@ -74,7 +86,7 @@ export function createProcessIo(): ProgramIo {
   return {
     stdout: (text) => void process.stdout.write(text),
     stderr: (text) => void process.stderr.write(text),
-    readStdin,
+    readStdin: (options = {}) => readStdin(options, signal),
     env: process.env,
     get cwd() {
       return withFileErrors('read', 'the current folder', () => process.cwd());
@@ -142,28 +154,27 @@ export function showProgress(
 }
 
 /** Leaves time to read the list that comes before a question, or to look up a token. */
-const FIRST_KEY_TIMEOUT_MS = 90_000;
+const KEY_TIMEOUT_MS = 90_000;
 
 /**
  * Asks a single question whose default is no.
  * @param skipFlag the option with which the command doesn't ask
- * @throws HubError `usage` if nobody presses a key, so that a script or an agent doesn't take that for success
+ * @throws HubError `usage` if nobody answers, so that a script or an agent doesn't take that for success
  */
 export async function promptConfirm(question: string, signal: AbortSignal, skipFlag = '--yes'): Promise<boolean> {
-  const prompter = new (await import('./prompter')).Prompter(signal, FIRST_KEY_TIMEOUT_MS);
+  const prompter = new (await import('./prompter')).Prompter(signal, KEY_TIMEOUT_MS);
   const answer = await prompter.ask(question).finally(() => prompter.close());
-  if (prompter.hasTimedOut)
+  if (answer === undefined && prompter.hasGivenUp)
     throw new HubError('usage', 'Nothing was changed.', { advice: `To skip the question, add ${skipFlag}.` });
   return /^y/i.test(answer ?? '');
 }
 
 /**
  * Prompts for a line of input without echoing it.
- * @returns undefined if nobody presses a key
+ * @returns undefined if nobody answers
  * @throws the signal's reason if aborted
  */
 export async function promptSecret(question: string, signal: AbortSignal): Promise<string | undefined> {
-  const { formatNoAnswer } = await import('./prompter');
   const mutedOutput = new Writable({ write: (_chunk, _encoding, callback) => callback() });
   const prompt = (await import('node:readline')).createInterface({
     input: process.stdin,
@@ -173,19 +184,21 @@ export async function promptSecret(question: string, signal: AbortSignal): Promi
   // In raw mode, the terminal doesn't send SIGINT for Ctrl-C, so send the signal ourselves.
   prompt.once('SIGINT', () => process.kill(process.pid, 'SIGINT'));
 
-  let timer: NodeJS.Timeout | undefined;
-  const timeout = new Promise<undefined>(
-    (resolve) => (timer = setTimeout(() => resolve(undefined), FIRST_KEY_TIMEOUT_MS)),
-  );
-  process.stdin.once('keypress', () => clearTimeout(timer));
+  const noAnswer = Promise.withResolvers<{ readonly note: string }>();
+  const timer = new AnswerTimer(KEY_TIMEOUT_MS, (note) => noAnswer.resolve({ note }));
+  const onKey = (text: string | undefined): void => timer.noteKey(text, prompt.line);
+  process.stdin.on('keypress', onKey);
+  timer.start();
 
   process.stderr.write(question);
   try {
-    const text = await Promise.race([readLine(prompt, '', signal), timeout]);
-    if (text === undefined) process.stderr.write(formatNoAnswer(FIRST_KEY_TIMEOUT_MS));
-    return text;
+    const result = await Promise.race([readLine(prompt, '', signal), noAnswer.promise]);
+    if (typeof result === 'string') return result;
+    process.stderr.write(result.note);
+    return undefined;
   } finally {
-    clearTimeout(timer);
+    timer.stop();
+    process.stdin.off('keypress', onKey);
     prompt.close();
     process.stderr.write('\n');
   }

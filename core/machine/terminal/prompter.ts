@@ -2,30 +2,30 @@
 
 import { EventEmitter, once } from 'node:events';
 import type readline from 'node:readline';
+import { AnswerTimer } from './answer-timer';
 
-/** Agents run commands in pseudo-terminals, where nobody ever answers. */
-const FIRST_KEY_TIMEOUT_MS = 30_000;
+const KEY_TIMEOUT_MS = 30_000;
 
 /** Makes the terminal mark pasted text, so that its line breaks don't answer the following questions. */
 const ENABLE_BRACKETED_PASTE = '\u001b[?2004h';
 const DISABLE_BRACKETED_PASTE = '\u001b[?2004l';
-
-export const formatNoAnswer = (timeoutMs: number): string => `(no answer after ${timeoutMs / 1_000} seconds)`;
 
 export class Prompter {
   private input: readline.Interface | undefined;
   /** Includes lines that were typed ahead of their question. */
   private readonly answers: string[] = [];
   private readonly events = new EventEmitter();
-  private hasSeenKey = false;
+  private readonly timer: AnswerTimer;
   private hasEnded = false;
-  /** Whether a question ended because no key was pressed in time. */
-  hasTimedOut = false;
+  /** Whether a question ended because nobody seems to be there. */
+  hasGivenUp = false;
 
   constructor(
     private readonly signal: AbortSignal,
-    private readonly firstKeyTimeoutMs = FIRST_KEY_TIMEOUT_MS,
-  ) {}
+    keyTimeoutMs = KEY_TIMEOUT_MS,
+  ) {
+    this.timer = new AnswerTimer(keyTimeoutMs, (note) => this.giveUp(note));
+  }
 
   /**
    * @returns the answer, or undefined if the input has ended or nobody is there
@@ -35,7 +35,7 @@ export class Prompter {
     if (this.hasEnded) return this.answers.shift();
     this.input ??= await this.open();
     const { input } = this;
-    const timer = setTimeout(() => this.giveUpIfUnattended(), this.firstKeyTimeoutMs);
+    this.timer.start();
     input.setPrompt(question);
     input.prompt(true);
     try {
@@ -45,7 +45,7 @@ export class Prompter {
       this.signal.throwIfAborted();
       return this.answers.shift();
     } finally {
-      clearTimeout(timer);
+      this.timer.stop();
       // Readline would repeat the question if a key is pressed before the next one.
       input.setPrompt('');
     }
@@ -64,10 +64,9 @@ export class Prompter {
     input?.close();
   }
 
-  private giveUpIfUnattended(): void {
-    if (this.hasSeenKey) return;
-    this.hasTimedOut = true;
-    process.stderr.write(formatNoAnswer(this.firstKeyTimeoutMs));
+  private giveUp(note: string): void {
+    this.hasGivenUp = true;
+    if (this.answers.length === 0) process.stderr.write(note);
     this.input?.close();
   }
 
@@ -78,8 +77,8 @@ export class Prompter {
 
     let isPasting = false;
     let lines: string[] = [];
-    const onKey = (_text: unknown, key?: readline.Key): void => {
-      this.hasSeenKey = true;
+    const onKey = (text: string | undefined, key?: readline.Key): void => {
+      this.timer.noteKey(text, input.line);
       if (key?.name === 'paste-start' || key?.name === 'paste-end') isPasting = key.name === 'paste-start';
     };
     stdin.on('keypress', onKey);

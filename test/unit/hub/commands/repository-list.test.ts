@@ -5,6 +5,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { parseRepositoryList, readRepositoryList } from '../../../../hub/commands/repository-list';
 import { removeTempDirs, tempDir } from '../../../support/processes';
+import { QUIET_IO } from '../../../support/quiet-io';
 
 const gitHubRepository = (id: number, server = 'https://github.com') => ({
   id,
@@ -36,7 +37,7 @@ const PRETTY = `${JSON.stringify([FIRST, SECOND], undefined, 2)}\n`;
 function readSaved(contents: string | Buffer) {
   const file = path.join(tempDir(), 'repositories.json');
   fs.writeFileSync(file, contents);
-  return readRepositoryList(file, 'repositories.json');
+  return readRepositoryList(file, QUIET_IO);
 }
 
 describe('a list of repositories to link', () => {
@@ -56,9 +57,9 @@ describe('a list of repositories to link', () => {
     'UTF-16BE': Buffer.from(`\uFEFF${PRETTY}`, 'utf16le').swap16(),
   };
   for (const [name, contents] of Object.entries(formats)) {
-    it(`reads ${name}`, () => {
+    it(`reads ${name}`, async () => {
       assert.deepEqual(
-        readSaved(contents).map(({ repository_id, owner_id, branch }) => [repository_id, owner_id, branch]),
+        (await readSaved(contents)).map(({ repository_id, owner_id, branch }) => [repository_id, owner_id, branch]),
         ['1', '2'].map((id) => [id, '65', 'release}{1']),
       );
     });
@@ -82,12 +83,12 @@ describe('a list of repositories to link', () => {
     }
   });
 
-  it('reads 1,000 repositories of the size that GitHub returns, and no more', () => {
+  it('reads 1,000 repositories of the size that GitHub returns, and no more', async () => {
     const list = Array.from({ length: 1_000 }, (_, index) => ({
       ...gitHubRepository(index + 1),
       urls: 'x'.repeat(6_000),
     }));
-    assert.equal(readSaved(toJson(list)).length, 1_000);
+    assert.equal((await readSaved(toJson(list))).length, 1_000);
     assert.throws(() => parseRepositoryList(toJson(Array(1_001).fill(FIRST)), 'Input'), /more than 1000/);
   });
 
