@@ -220,11 +220,11 @@ export async function runUpdateTool(args: UpdateArgs, knowledgeBase: KnowledgeBa
  */
 export function describeRejection(
   { code, message }: HubError,
-  { version, location }: Partial<StepResult> = {},
+  { version, secretSource, location }: Partial<StepResult> = {},
 ): string {
   if (code !== 'secret_found')
     return message.includes('--replace') ? `${message} (use --replace only if the user asks for that)` : message;
-  const { secrets, source } = locateSecrets(version?.content ?? '', location);
+  const { secrets, source } = locateSecrets(version?.content ?? '', secretSource ?? location);
   const kind = secrets.length === 0 ? 'an unknown kind' : `${describeSecrets(secrets)} of ${path.basename(source)}`;
   return `it seems to contain a secret (${kind}). Tell the user and let them decide what to do.`;
 }

@@ -55,10 +55,11 @@ function createShowAction({ location }: Step): MessageAction {
 
 /** @param isOneOfMany whether the prompt has to name the entry */
 function confirmSecret(step: Step, isOneOfMany: boolean): Promise<boolean> {
-  const { version, location } = step;
-  const { secrets, source } = locateSecrets(version?.content ?? '', location);
+  const { version, secretSource, location } = step;
+  const { secrets, source } = locateSecrets(version?.content ?? '', secretSource ?? location);
   const finding = secrets.length === 0 ? 'a secret' : `${describeSecrets(secrets)} of ${path.basename(source)}`;
-  const editAction = location && { title: 'Edit', run: () => openAtSecret(location) };
+  const editLocation = secretSource === undefined ? location : { ...secretSource, line: secrets[0]?.line ?? 1 };
+  const editAction = editLocation && { title: 'Edit', run: () => openAtSecret(editLocation) };
   const fileNote = location === undefined ? '' : ' The entry is saved.';
   return confirmRisk(
     `${nameWithoutTitle(step, isOneOfMany)} appears to contain a secret.`,

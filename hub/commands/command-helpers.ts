@@ -1,12 +1,15 @@
 /** Helpers for hub commands: common options, output, and access to a stopped hub's data. */
 
 import fs from 'node:fs';
+import path from 'node:path';
 import type { Command } from 'commander';
 import { HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
+import { shellCommand } from '../../core/base/shell-quote';
 import { type DepartedHub, findDepartedHub } from '../../core/client/state/departed-hub';
 import { addCommand as begin, printResult as print } from '../../core/machine/command-line/program';
 import { type ProgressReporter, promptConfirm, showProgress } from '../../core/machine/terminal/process-io';
+import { escapeLine } from '../../core/model/entry/untrusted-text';
 import { assertNotClusterNode } from '../cluster/node-data';
 import { resolveDataDir } from '../config/config';
 import { dataFiles, lockDataDirectory } from '../data-dir/data-directory';
@@ -170,6 +173,20 @@ export const checkForOldCopy = (io: HubCommandContext['io'], dataDir: string): P
   );
 
 /**
+ * Sends the user to the hub that this machine uses, because starting one here would split their team.
+ * @returns undefined if there is none, or the user has chosen a data directory
+ */
+async function adviseOtherHub({ io, dataDir, flags }: CommandRun): Promise<string | undefined> {
+  if (flags.dataDir !== undefined) return undefined;
+  const { listOtherHubAddresses } = await import('../../core/client/setup/used-hubs');
+  const addresses = await listOtherHubAddresses(io.env, dataDir).catch(onHubError(() => []));
+  if (addresses.length === 0) return undefined;
+  const advice = `Run it on the machine of the hub at ${escapeLine(addresses.join(' or '))}.`;
+  if (!fs.existsSync(path.join(dataDir, 'hub.id'))) return advice;
+  return `${advice} ${shellCommand`For the stopped hub on this machine, add: --data-dir ${dataDir}`}`;
+}
+
+/**
  * Adds a command with the common options.
  * @param usage the command's name and arguments
  * @param help text to show below the options
@@ -193,9 +210,11 @@ export function addHubCommand<Flags extends CommandFlags>(
     const departedHub = canFollowMove(flags) ? undefined : await checkForOldCopy(io, dataDir);
     if (departedHub !== undefined) io.stderr(`ctx: warning: ${departedHub.notice}\n`);
     await run(commandRun, ...(args.slice(0, -2) as string[])).catch(
-      onHubError((error) => {
-        if (departedHub === undefined || error.subcode !== 'hub_not_running') throw error;
-        throw new HubError(error.code, error.problem, { advice: "Run this command on the hub's new machine." });
+      onHubError(async (error) => {
+        if (error.subcode !== 'hub_not_running') throw error;
+        const advice =
+          departedHub === undefined ? await adviseOtherHub(commandRun) : "Run this command on the hub's new machine.";
+        throw advice === undefined ? error : new HubError(error.code, error.problem, { advice });
       }),
     );
   });

@@ -5,7 +5,7 @@
 
 import { HubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
-import { shellQuote } from '../../../core/base/shell-quote';
+import { shellCommand, shellQuote } from '../../../core/base/shell-quote';
 import type { Checkout } from '../../../core/client/operations/checkout';
 import { findReadableProject } from '../../../core/client/records/find-project';
 import { getRuleEntryId, getRuleKey } from '../../../core/model/entry/rule-id';
@@ -87,6 +87,28 @@ export async function findOwnId(
   throw new HubError('usage', problem, { advice: `To delete it: ctx delete ${checkout.getArgument(item)}` });
 }
 
+/** Throws a more helpful error if an identifier that matches nothing is a file's path. */
+export async function rejectFile(checkout: Checkout, reference: string, command: OwnCommand): Promise<void> {
+  const kind = await checkout.identifyFile(reference);
+  const name = sanitizeLine(reference);
+  const isShare = command === 'share --id';
+  const addCommand = sanitizeLine(shellCommand`ctx add learning --file ${reference} --share`);
+  const listAdvice = 'Run "ctx list" to see all IDs.';
+  const fail = (problem: string, advice: string): never => {
+    throw new HubError('bad_data', problem, { advice });
+  };
+
+  if (kind === 'guide') {
+    const mirrorAdvice = "On the hub's machine, run: ctx hub mirror <repository URL> --guides";
+    const shareAdvice = `Only a mirror publishes guides, once they are merged. ${mirrorAdvice}`;
+    fail(`${name} is a guide, not an entry.`, isShare ? shareAdvice : 'Change the file itself.');
+  }
+  if (kind === 'entry file') fail(`${name} is a file. Name an entry by its ID instead.`, listAdvice);
+  if (kind === 'other file')
+    fail(`${name} is neither an entry nor an ADR.`, isShare ? `To share its text: ${addCommand}` : listAdvice);
+  if (kind === 'missing ADR' && isShare) fail(`This project has no ADR at ${name}.`, listAdvice);
+}
+
 /**
  * Like {@link findOwnId}.
  * @throws HubError `bad_data` if nothing matches
@@ -99,6 +121,7 @@ export async function requireOwnId(
 ): Promise<string> {
   const id = await findOwnId(checkout, reference, command);
   if (id !== undefined) return id;
+  await rejectFile(checkout, reference, command);
   await warnIfNeverConnected(checkout.paths, io);
   throw createUnknownIdError(reference);
 }

@@ -9,6 +9,7 @@ import type { Command } from 'commander';
 import { HubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
 import { shellQuote } from '../../../core/base/shell-quote';
+import { readPreviousHub } from '../../../core/client/operations/previous-hub';
 import type { ProjectPaths } from '../../../core/client/project/project-directory';
 import { isProjectFileCommitted } from '../../../core/client/project/project-file';
 import { requireProjectName } from '../../../core/client/project/project-name';
@@ -32,10 +33,12 @@ import { defaultDataDir } from '../../../core/machine/local-hub/default-data-dir
 import { promptSecret } from '../../../core/machine/terminal/process-io';
 import { isClientName } from '../../../core/model/entry/entry';
 import { isLoopbackHost, parseHubAddress } from '../../../core/model/protocol/hub-address';
+import { formatPendingApproval } from '../../../core/model/protocol/read-access';
 import { requireToken } from '../../../core/model/protocol/token';
 import { addCommand, printResult, createNoticePrinter, pluralize } from '../../common/output';
 import { explainWorktreeName } from '../../common/worktree-name';
 import { type CommandContext, requireCurrentProject } from '../common/command-context';
+import { offerLeftBehind, reportLeftBehind } from './left-behind';
 import { type SubscriptionFlags, parseSubscriptionFlags, addSubscriptionFlags } from './subscription';
 
 interface RegisterFlags extends SubscriptionFlags {
@@ -200,6 +203,7 @@ async function runRegister(
       ? registration
       : registration.catch(explainDepartedHub(operatedHub.departedHub));
   };
+  const previousHub = await readPreviousHub(paths, env);
   const result = await (joinedHub === undefined
     ? registerAsAdmin()
     : registerWithJoinedHub(paths, env, joinedHub, registrationOptions));
@@ -211,6 +215,9 @@ async function runRegister(
   if (nameWarning !== undefined) createNoticePrinter(io)(`${nameWarning.problem} ${nameWarning.advice}`);
 
   await warnAboutOrphanedEntries(paths, result.connection.project, io);
+  if (previousHub === undefined) return;
+  await reportLeftBehind(previousHub, paths, io);
+  await offerLeftBehind(previousHub, paths, flags, context);
 }
 
 /** A rebuilt container has a new user key, but entries that were signed with the old key may still be queued. */
@@ -227,7 +234,7 @@ const formatSubjectAndVerb = (people: readonly string[], verb: string): string =
   `${people.join(' and ')} ${people.length === 1 ? `${verb}s` : verb}`;
 
 function printRegistration(
-  { connection, clientId, others: otherPublishers, ...extraFields }: RegistrationResult,
+  { connection, clientId, isPending, others: otherPublishers, ...extraFields }: RegistrationResult,
   isNameConfirmed: boolean,
   flags: RegisterFlags,
   io: ProgramIo,
@@ -256,7 +263,17 @@ function printRegistration(
     );
   }
 
-  const fields = { address, project, client, client_id: clientId, hub: hubId, others: otherPublishers, ...extraFields };
+  const fields = {
+    address,
+    project,
+    client,
+    client_id: clientId,
+    hub: hubId,
+    others: otherPublishers,
+    ...extraFields,
+    ...(isPending && { pending_approval: true }),
+  };
+  if (isPending) createNoticePrinter(io)(formatPendingApproval(clientId));
   printResult(flags, io, 'registered', fields, `Registered project ${project} as client ${client} at ${address}\n`);
   if (flags.json === true) return;
   io.stderr('Share entries with "ctx add … --share". See what is new with "ctx feed".\n');

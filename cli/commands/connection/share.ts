@@ -3,13 +3,14 @@
  * Running it twice does no harm, because the hub deduplicates entries by ID.
  */
 
-import fsp from 'node:fs/promises';
 import path from 'node:path';
 import type { Command } from 'commander';
 import { hasColorCodes } from '../../../core/base/color-codes';
 import { ERROR_CODE_INFO, HubError } from '../../../core/base/errors';
+import { ENTRY_INPUT, ENTRY_LINES_INPUT } from '../../../core/base/input-limits';
 import { MAX_BATCH_ENTRIES, REQUEST_TIMEOUT_MS } from '../../../core/base/limits';
 import type { ProgramIo } from '../../../core/base/program-io';
+import { shellCommand } from '../../../core/base/shell-quote';
 import { type ChangeResult, listSharedTexts, type Plan, toError } from '../../../core/client/operations/change';
 import type { Checkout, SendOptions } from '../../../core/client/operations/checkout';
 import { viewOutbox } from '../../../core/client/outbox/outbox-view';
@@ -24,7 +25,8 @@ import type { ProjectStates } from '../../../core/client/share-states/project-st
 import { requireConnection } from '../../../core/client/state/connection-file';
 import { ensureHubFolder, type HubFolder } from '../../../core/client/state/hub-folder';
 import { formatStaleSource } from '../../../core/integrations/import/stale-source';
-import { rethrowFileError } from '../../../core/machine/files/file-errors';
+import { readInputFile } from '../../../core/machine/files/read-input';
+import { toRelativePath } from '../../../core/machine/files/relative-path';
 import { PROJECT_FILE } from '../../../core/machine/git/project-settings';
 import { parseIdentifier } from '../../../core/machine/lookup/find-entry';
 import { showProgress } from '../../../core/machine/terminal/process-io';
@@ -61,7 +63,7 @@ import {
 import { readImportEvidence, refreshImports } from '../../import/merged-imports';
 import { findStaleSources, listStaleSources } from '../../import/stale-imports';
 import type { CommandContext } from '../common/command-context';
-import { findOwnId, openCurrentCheckout } from '../common/own-item';
+import { findOwnId, openCurrentCheckout, rejectFile } from '../common/own-item';
 import {
   formatMergedDrafts,
   reportHeld,
@@ -219,6 +221,17 @@ function explainLeftOut(items: readonly ProjectItem[], io: ProgramIo): void {
   if (lines.length > 0) io.stderr(`${lines.join('\n')}\n`);
 }
 
+async function explainLeftOutRecords(files: readonly string[], { checkout, io }: ShareContext): Promise<void> {
+  const [file] = files;
+  if (file === undefined) return;
+  const command = shellCommand`ctx share ${toRelativePath(io.cwd, path.join(checkout.paths.root, file))}`;
+  const mirrorAdvice = (await checkout.isMirrored())
+    ? 'The mirror publishes each ADR once it is merged.'
+    : "To share all that are merged, run this on the hub's machine: ctx hub mirror <repository URL>";
+  const problem = `Left out ${pluralize(files.length, 'ADR that was', 'ADRs that were')} never shared.`;
+  io.stderr(`${problem} To share one, name it: ${sanitizeLine(command)}\n${mirrorAdvice}\n`);
+}
+
 /** Warns about the entries that aren't sent, because sections below them would be left out. */
 function previewIncompleteEntries({ steps }: Plan, io: ProgramIo): void {
   for (const { refusal, held, leftOutSections } of steps) {
@@ -259,7 +272,7 @@ async function sendEdits(context: ShareContext, kinds: readonly EntryKind[] | un
 
   // Plan what to send. An entry isn't sent if some of its sections would be left out.
   const editsPlan = await checkout.plan({ kind: 'share edits', kinds });
-  const { leftOutItems, states } = editsPlan;
+  const { leftOutItems, leftOutRecords, states } = editsPlan;
   const plan = flags.dryRun === true ? editsPlan : await offerToJoin(checkout, editsPlan, flags, io);
   const incompleteIds = new Set(plan.steps.filter((step) => step.leftOutSections !== undefined).map(({ id }) => id));
   const sentItems = editsPlan.items.filter(({ id }) => !incompleteIds.has(id));
@@ -275,7 +288,7 @@ async function sendEdits(context: ShareContext, kinds: readonly EntryKind[] | un
   const shouldSend = flags.dryRun !== true && hasEdits;
   if (!shouldSend) {
     const subject = kinds === undefined ? 'changes' : kinds.map((kind) => `${kind}s`).join(' or ');
-    const emptyMessage = `No ${subject} to share\n`;
+    const emptyMessage = `No ${subject}${leftOutRecords.length > 0 ? ' in .context' : ''} to share\n`;
     const text = sentItems.length === 0 ? emptyMessage : `Would share:\n${entryList}`;
     printResult(flags, io, 'shared', { entries: [], ...jsonFields }, text);
   }
@@ -284,6 +297,7 @@ async function sendEdits(context: ShareContext, kinds: readonly EntryKind[] | un
   const skippedItems = states.items.filter((item) => isSkippedChange(item, plan));
   printSkipped({ conflicts: states.conflicts, items: skippedItems }, io);
   explainLeftOut(leftOutItems, io);
+  await explainLeftOutRecords(leftOutRecords, context);
   const blockedItems = states.blockedItems.filter((item) => kinds?.includes(getEntryKind(item)) !== false);
   describePrivateItems(blockedItems, kinds !== undefined).forEach(createNoticePrinter(io));
   if (!shouldSend) previewIncompleteEntries(plan, io);
@@ -389,7 +403,7 @@ async function importChangedSources({ checkout, folder, flags, io }: ShareContex
 async function shareFile(file: string, context: ShareContext): Promise<number> {
   const { checkout, flags, io } = context;
   const absolutePath = path.resolve(io.cwd, file);
-  const text = await fsp.readFile(absolutePath, 'utf8').catch(rethrowFileError('read', absolutePath));
+  const text = (await readInputFile(absolutePath, ENTRY_LINES_INPUT)).toString('utf8');
   const allLines = parseEntryLines(text, absolutePath, checkout.project);
 
   const projectLines = allLines.filter((line) => line !== 'foreign');
@@ -419,7 +433,7 @@ async function shareText(typeName: string, content: string | undefined, context:
     throw new HubError('usage', `The content is missing. ${advice}`);
   }
 
-  const text = content === '-' ? await io.readStdin() : content;
+  const text = content === '-' ? await io.readStdin({ limit: ENTRY_INPUT }) : content;
   const type = parseType(typeName);
   const plan = await checkout.plan({ kind: 'publish', type, content: text });
 
@@ -433,7 +447,9 @@ async function shareText(typeName: string, content: string | undefined, context:
 }
 
 async function requireId(reference: string, checkout: Checkout): Promise<string> {
-  const id = (await findOwnId(checkout, reference, 'share --id')) ?? parseIdentifier(reference).id;
+  const ownId = await findOwnId(checkout, reference, 'share --id');
+  if (ownId === undefined) await rejectFile(checkout, reference, 'share --id');
+  const id = ownId ?? parseIdentifier(reference).id;
   if (id.startsWith(RULE_ID_PREFIX) || isEntryId(id)) return id;
   throw new HubError(
     'usage',

@@ -6,6 +6,7 @@ import { type Command, Option } from 'commander';
 import { HubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
 import { shellQuote } from '../../../core/base/shell-quote';
+import { readPreviousHub } from '../../../core/client/operations/previous-hub';
 import { createContextFiles } from '../../../core/client/project/context-file';
 import {
   enableOneFilePerEntry,
@@ -26,6 +27,7 @@ import { requireReadableProject } from '../../../core/client/setup/reader-projec
 import {
   isMirrored,
   LOST_KEY_REASON,
+  readConnection,
   usesRepositoryToken,
   wasConnectedWithAnotherKey,
 } from '../../../core/client/state/connection-file';
@@ -40,6 +42,7 @@ import { warnIfIgnored } from '../../common/warn-if-ignored';
 import { warnAboutThemes } from '../../import/unimported-themes';
 import type { CommandContext } from '../common/command-context';
 import { SUMMARIES } from '../common/summaries';
+import { offerLeftBehind } from '../connection/left-behind';
 import { connectToHub } from './init-connect';
 
 interface InitFlags extends InputFlags {
@@ -114,9 +117,16 @@ async function createFiles(paths: ProjectPaths, flags: InitFlags, hasMirror: boo
   return createdFiles;
 }
 
-function printCreatedFiles(paths: ProjectPaths, files: readonly string[], flags: InitFlags, io: ProgramIo): void {
+/** @param name the project's name on the hub, if it has connected */
+function printCreatedFiles(
+  paths: ProjectPaths,
+  name: string | undefined,
+  files: readonly string[],
+  flags: InitFlags,
+  io: ProgramIo,
+): void {
   const text = files.map((file) => `Created ${sanitizeLine(path.relative(io.cwd, file))}\n`).join('');
-  printResult(flags, io, 'initialized', { project: paths.root, created: files }, text);
+  printResult(flags, io, 'initialized', { project: paths.root, name, created: files }, text);
   if (flags.json !== true && flags.share !== true && files.length === 0)
     io.stderr(`${sanitizeLine(paths.contextDir)} already exists. No files were changed.\n`);
 }
@@ -144,7 +154,8 @@ async function printAdvice(paths: ProjectPaths, flags: InitFlags, io: ProgramIo)
   if (flags.json !== true) await (await import('../../import/guideline-advice')).printGuidelineAdvice(paths.root, io);
 }
 
-async function runInit(folder: string | undefined, flags: InitFlags, { io, exit, run }: CommandContext): Promise<void> {
+async function runInit(folder: string | undefined, flags: InitFlags, context: CommandContext): Promise<void> {
+  const { io, exit, run } = context;
   if (flags.project !== undefined && flags.share !== true) throw new HubError('usage', '--project needs --share.');
   // Check the name first. `connectToHub` takes a usage error from registering to mean that there is no hub yet, so an
   // invalid name would make it start one.
@@ -158,6 +169,7 @@ async function runInit(folder: string | undefined, flags: InitFlags, { io, exit,
     );
   const isNewSubproject = !fs.existsSync(paths.root) && findProject(io.cwd, userHome(io.env)) !== undefined;
 
+  const previousHub = flags.share === true ? await readPreviousHub(paths, io.env) : undefined;
   // The exit code is undefined if there was no attempt to connect.
   const projectIo = { ...io, stdout: flags.json === true ? io.stderr : io.stdout, cwd: paths.root };
   const connectExitCode =
@@ -166,13 +178,17 @@ async function runInit(folder: string | undefined, flags: InitFlags, { io, exit,
   const hasMirror = flags.share === true && (await isMirrored(paths, io.env));
   const createdFiles = await createFiles(paths, flags, hasMirror);
 
-  printCreatedFiles(paths, createdFiles, flags, io);
+  const isConnected = flags.share === true && (connectExitCode ?? 0) === 0;
+  const name = isConnected ? (await readConnection(paths, io.env))?.project : undefined;
+  printCreatedFiles(paths, name, createdFiles, flags, io);
   if (flags.json !== true && isNewSubproject) printSubprojectNotice(paths, io);
   await printAdvice(paths, flags, io);
   exit.code = connectExitCode ?? 0;
 
   const hasJustConnected = connectExitCode === 0;
   if (!hasJustConnected) return;
+  // Registering has reported these entries, but it runs without prompts.
+  if (previousHub !== undefined) await offerLeftBehind(previousHub, paths, flags, { ...context, io: projectIo });
   if (!hasMirror) await suggestMirror(paths, io);
   await printNewestEntries(projectIo);
 }

@@ -22,6 +22,7 @@ import { formatEntryName } from '../../model/entry/entry-name';
 import { getDeclaredStage } from '../../model/entry/status';
 import type { UntrustedEntry } from '../../model/entry/untrusted-text';
 import type { EntryReference } from '../../model/lifecycle/references';
+import type { TextPlace } from '../../model/protocol/secret-scanner';
 import type { ItemLocation, ProjectItem } from '../share-states/project-item';
 import type { TextAge } from '../share-states/version-base';
 import type { MentioningText } from './mention-notice';
@@ -242,6 +243,8 @@ export type FileEdit =
 export interface Step extends Pick<ProjectItem, 'id' | 'type' | 'title'> {
   /** Where the item was when the step was planned. The step fails if its text has changed since. */
   readonly location?: ItemLocation | undefined;
+  /** Where the version's secrets are, if the entry was imported and they are in that file too. */
+  readonly secretSource?: TextPlace | undefined;
   readonly edit?: FileEdit | undefined;
   readonly added?: AddedItem | undefined;
   /** The text in the form that would be shared, before and after an update. */

@@ -56,7 +56,7 @@ import type {
 } from './change';
 import type { RuleChange, RuleChangeResult } from './change-rules';
 import { assertUnambiguous, editFiles } from './edit-files';
-import type { Identity } from './identify';
+import type { FileKind, Identity } from './identify';
 import type { ImportInput, ImportResult } from './import-entries';
 import { type CheckoutOptions, LoadedProject } from './loaded-project';
 import type { MentioningText } from './mention-notice';
@@ -193,6 +193,12 @@ export class Checkout {
       await lookUpAnywhere(this.loaded, reference, this.policy);
     }
     return identity === undefined ? undefined : { id: identity.id };
+  }
+
+  /** Says what a name that {@link identify} didn't find refers to, if it looks like a file's path. */
+  async identifyFile(reference: string): Promise<FileKind | undefined> {
+    const { identifyFile } = await import('./identify');
+    return identifyFile(this.loaded, reference);
   }
 
   /** Finds the folder on this machine in which the user can change another project's entry. */

@@ -3,10 +3,14 @@
  * finds this project's entries that only the hub or the outbox has. `Checkout.identify` calls this.
  */
 
+import fsp from 'node:fs/promises';
+import path from 'node:path';
 import { onHubError } from '../../base/errors';
+import { findPathWithin } from '../../machine/files/relative-path';
 import { type LookupPolicy, matchEntry, parseIdentifier, toRuleId } from '../../machine/lookup/find-entry';
 import { getRuleEntryId, isRuleEntryId } from '../../model/entry/rule-id';
 import type { EntryView } from '../../reading/view/entry-view';
+import { parseRecordReferences } from '../../reading/view/record-reference';
 import { MIN_PREFIX_LENGTH } from '../catalog/short-ids';
 import { viewOutbox } from '../outbox/outbox-view';
 import { hasRuleFiles } from '../rules/has-rule-files';
@@ -132,6 +136,25 @@ export async function identify(
     (await findInProject(loaded, { allowsShortPart: true })) ??
     (policy.requiresFullId === true ? undefined : await findAnywhere())
   );
+}
+
+export type FileKind = 'guide' | 'entry file' | 'other file' | 'missing ADR';
+
+/** @returns undefined unless the reference is a file's path, or has the form of an ADR's */
+export async function identifyFile(loaded: LoadedProject, reference: string): Promise<FileKind | undefined> {
+  const { paths, options } = loaded;
+  const file = path.resolve(options.cwd ?? paths.root, reference);
+  const isFile = await fsp.stat(file).then(
+    (stats) => stats.isFile(),
+    () => false,
+  );
+  if (isFile && findPathWithin(paths.contextDir, file) !== undefined) return 'entry file';
+
+  // The lookup fails for a page that is left out of the guides.
+  const lookup = loaded.getCatalog().getGuide(reference, () => Promise.resolve(undefined));
+  if ((await lookup.catch(onHubError(() => undefined))) !== undefined) return 'guide';
+  if (isFile) return 'other file';
+  return parseRecordReferences(reference).some((record) => record.path !== undefined) ? 'missing ADR' : undefined;
 }
 
 /** Finds the folder on this machine in which the user can change another project's entry. Prefers one that has it. */

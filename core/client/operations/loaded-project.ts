@@ -7,7 +7,7 @@ import type { Env } from '../../machine/files/platform';
 import { rememberAnswers } from '../../machine/git/answers';
 import { getTitle } from '../../model/entry/entry';
 import { getRuleEntryId, getRuleKey } from '../../model/entry/rule-id';
-import { getItemArgument } from '../../model/entry/shared-versions';
+import { getItemArgument, isPlaceholder } from '../../model/entry/shared-versions';
 import type { Wording } from '../../model/entry/wording';
 import { getSourcePath } from '../../model/fields/parse';
 import type { EntryReference } from '../../model/lifecycle/references';
@@ -233,7 +233,9 @@ export class LoadedProject {
   async findItem(id: string): Promise<ProjectItem | undefined> {
     const item = await this.findContextItem(id);
     if (item === undefined) return this.findRecordItem(id);
-    if (item.type !== 'decision' || item.record !== undefined) return item;
+    // The type of a withheld entry that this folder never received is unknown.
+    const isTypeUnknown = item.content === undefined && item.versions.some(isPlaceholder);
+    if ((item.type !== 'decision' && !isTypeUnknown) || item.record !== undefined) return item;
     // In a mirrored project, a record beats its imported copy.
     const mayBeRecord =
       item.content === undefined || (getSourcePath(item.content) !== undefined && (await this.isMirrored()));

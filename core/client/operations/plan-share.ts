@@ -8,6 +8,7 @@
 import fs from 'node:fs';
 import { v7 as uuid } from 'uuid';
 import { HubError } from '../../base/errors';
+import { getRecordStage } from '../../documents/records/record';
 import { isBlankRecord } from '../../documents/records/writing/outline';
 import { removeEntryComments } from '../../model/context-files/comments';
 import { addResentMark } from '../../model/entry/backlog';
@@ -106,6 +107,10 @@ async function planStoredCopy(loaded: LoadedProject, id: string, item: ProjectIt
   const rejections = await viewOutbox(loaded.getFolder()).listRejected();
   const rejection = rejections.find(({ entry }) => entry.id === id);
   if (rejection !== undefined) return toVersionStep(rejection.entry);
+  if (item?.versions.at(-1)?.redacted === true) {
+    const advice = 'To share a corrected text, add it as a new entry.';
+    throw new HubError('bad_data', `Entry ${id} was retracted or redacted, and no file here has it.`, { advice });
+  }
   throw new HubError('bad_data', `This project has no entry with the ID ${id}. Run "ctx list" to see all IDs.`);
 }
 
@@ -238,6 +243,8 @@ export interface EditsPlan extends Plan {
   readonly items: readonly ProjectItem[];
   /** The items of the requested kinds that were never shared, and are obsolete or only of local use. */
   readonly leftOutItems: readonly ProjectItem[];
+  /** If decisions were requested, the paths of the ADRs that were never shared. Each is shared only by its name. */
+  readonly leftOutRecords: readonly string[];
   readonly states: ProjectStates;
 }
 
@@ -270,7 +277,22 @@ export async function planEditShare(
   const isLeftOut = ({ id, state }: ProjectItem): boolean => state === 'local' && !sentIds.has(id);
   const leftOutItems = kinds === undefined ? [] : candidates.filter(isLeftOut);
   const steps = await addRetirements(loaded, itemSteps, policy);
-  return { steps, items, leftOutItems, states };
+  const leftOutRecords = kinds?.includes('decision') === true ? await listNewRecords(loaded, states) : [];
+  return { steps, items, leftOutItems, leftOutRecords, states };
+}
+
+/** Lists the paths of the ADRs that still apply, and that neither the hub nor an imported copy has. */
+async function listNewRecords(loaded: LoadedProject, { items, blockedItems }: ProjectStates): Promise<string[]> {
+  const records = await loaded.readRecords();
+  const entryIds = new Set([...items, ...blockedItems].map(({ id }) => id));
+  const versions = await loaded.readVersions();
+  const paths: string[] = [];
+  for (const record of records.collection.records) {
+    const id = records.getId(record);
+    if (versions.has(id) || entryIds.has(id)) continue;
+    if (record.isPrivate !== true && getRecordStage(record) !== 'obsolete') paths.push(record.path);
+  }
+  return paths;
 }
 
 const isAddition = (item: ProjectItem): boolean =>

@@ -53,7 +53,7 @@ export async function sendSteps(
   options: SendOptions,
 ): Promise<Omit<ChangeResult, 'outcomes'>> {
   const decidedSteps: StepResult[] = [];
-  for (const step of savedSteps) decidedSteps.push(await decide(step, options));
+  for (const step of savedSteps) decidedSteps.push(await decide(await addSecretSource(loaded, step), options));
   const steps = holdOrphanedRetirements(decidedSteps);
   const sendingSteps = steps.filter(({ version }) => version !== undefined);
   if (sendingSteps.length === 0 && options.sendsQueued !== true) return { steps };
@@ -86,6 +86,14 @@ export async function sendSteps(
     name: nameVersion(rejection.entry, earlierVersions),
   }));
   return { steps: finishedSteps, totals: { ...totals, rejections, earlierRejections } };
+}
+
+async function addSecretSource({ paths }: LoadedProject, step: StepResult): Promise<StepResult> {
+  const { id, version } = step;
+  // Every imported entry has a derived ID, so most entries need no second scan.
+  if (version === undefined || !isDerivedId(id) || findSecret(version.content) === undefined) return step;
+  const { findSecretSource } = await import('./secret-source');
+  return { ...step, secretSource: await findSecretSource(paths, id, version.content) };
 }
 
 /**
@@ -182,7 +190,7 @@ async function shareVersions(
     timeoutMs: options.timeoutMs,
     bulk: options.bulk,
     linkFolders,
-    places: new Map(hashedSteps.map(({ version, location }) => [version?.id, location])),
+    places: new Map(hashedSteps.map(({ version, secretSource, location }) => [version?.id, secretSource ?? location])),
     isArrival,
     isFirstShare: earlierVersions.size === 0,
     isAfterFirstImport: !isResend && isAfterFirstImport([...earlierVersions.keys()], versions),

@@ -93,6 +93,8 @@ export interface RegistrationResult {
   readonly clientId: string;
   /** Whether this registration replaced another folder's registration and revoked that folder's token. */
   readonly replaced: boolean;
+  /** Whether the client can't read until an operator approves it. */
+  readonly isPending: boolean;
   /** Other users who share under the same project name. */
   readonly others: readonly string[];
   /** Set if another repository uses the same project name: its users, and a suggestion for another name. */
@@ -317,6 +319,7 @@ async function saveRegistration(
     connection,
     clientId: issuedToken.client_id,
     replaced: wasReplaced,
+    isPending: hello.access?.pending === true,
     others: otherUsers,
     taken: nameConflict,
   };

@@ -16,6 +16,7 @@ import { removeFormatting } from '../../model/context-files/formatting';
 import { removeFrontMatterComments } from '../../model/context-files/front-matter-comments';
 import { getTitle } from '../../model/entry/entry';
 import { findRecordPath } from '../../model/entry/record-source';
+import { isPlaceholder } from '../../model/entry/shared-versions';
 import { getDeclaredStage } from '../../model/entry/status';
 import { parseRecordContent } from '../../model/fields/record-content';
 import { isRemoval } from '../../model/lifecycle/verdicts';
@@ -59,10 +60,13 @@ export function toSharedForm(record: DecisionRecord, getId: RecordItems['getId']
   return shared.findLast(isSame) ?? contents[0];
 }
 
+/** A placeholder stands for a withheld version that this folder never received, so its type is unknown. */
+const mayBeDecision = (versions: readonly EntryVersion[]): boolean =>
+  versions.some(({ type }) => type === 'decision') || versions.every(isPlaceholder);
+
 /** Lists the project's shared decisions, each with its versions and the path and title that readers see. */
 async function listChains(folder: HubFolder, index: VersionIndex): Promise<SharedChain[]> {
-  // The first version may be a placeholder for a withheld one, whose type is unknown.
-  const chains = [...new Set(index.values())].filter((chain) => chain.some(({ type }) => type === 'decision'));
+  const chains = [...new Set(index.values())].filter(mayBeDecision);
   const texts = await SharedTexts.load(folder, chains.flat());
   return chains.map((versions) => {
     const contents = versions.map((version) => texts.getContent(version)).filter((text) => text !== undefined);

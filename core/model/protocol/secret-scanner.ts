@@ -4,6 +4,7 @@
  */
 
 import { HubError } from '../../base/errors';
+import { shellCommand } from '../../base/shell-quote';
 import type { PublishedEntry } from '../entry/entry';
 import { removeAllInvisible } from '../entry/untrusted-text';
 import { LINK_SECRET } from './browser-sign-in';
@@ -410,6 +411,23 @@ export interface TextPlace {
   readonly file: string;
   readonly line: number;
   readonly text: string;
+  /** Set if the entry is a copy of this file's text, so that an edit here takes another import. */
+  readonly isImportSource?: boolean;
+}
+
+/**
+ * Blanks out the secrets in a file that belong to other entries. Every line keeps its number.
+ * @returns undefined unless the file has all of this entry's secrets
+ */
+export function maskOtherSecrets(fileText: string, content: string): string | undefined {
+  const values = new Set(runChecks(content).map(({ offset, end }) => content.slice(offset, end)));
+  if (values.size === 0 || !values.values().every((value) => fileText.includes(value))) return undefined;
+
+  const characters = fileText.split('');
+  for (const { offset, end } of runChecks(fileText)) {
+    if (!values.has(fileText.slice(offset, end))) characters.fill(' ', offset, end);
+  }
+  return characters.join('');
 }
 
 /**
@@ -439,19 +457,21 @@ export function checkForSecrets(
   const { secrets, source } = locateSecrets(entry.content, place);
   const { line } = secrets.find(({ kind }) => kind === secret.kind) ?? secrets[0] ?? secret;
   const messagePrefix = `Line ${line} of ${source} contains`;
+  const isImported = place?.isImportSource === true && source === place.file;
+  const importAdvice = isImported ? shellCommand`, and run: ctx import ${source}` : '';
   if (secret.isCtxToken) {
     throw new HubError(
       'secret_found',
-      `${messagePrefix} ${secret.kind}, which grants access to a hub and can never be shared. Remove it.`,
+      `${messagePrefix} ${secret.kind}, which grants access to a hub and can never be shared. Remove it${importAdvice}.`,
     );
   }
   if (secrets.length > 1) {
     throw new HubError(
       'secret_found',
-      `The entry contains what looks like ${describeSecrets(secrets)} of ${source}, so it was not shared. Remove them. If none is a secret, share the entry with --allow-secret.`,
+      `The entry contains what looks like ${describeSecrets(secrets)} of ${source}, so it was not shared. Remove them${importAdvice}. If none is a secret, share the entry with --allow-secret.`,
     );
   }
-  const advice = 'Remove it. If it is not a secret, share the entry with --allow-secret.';
+  const advice = `Remove it${importAdvice}. If it is not a secret, share the entry with --allow-secret.`;
   throw new HubError(
     'secret_found',
     `${messagePrefix} what looks like ${secret.kind}, so it was not shared. ${advice}`,

@@ -8,6 +8,8 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { HubError, getErrorMessage, onHubError } from '../../../core/base/errors';
+import { pluralize } from '../../../core/base/units';
+import { listLeftBehind, type PreviousHub, readPreviousHub } from '../../../core/client/operations/previous-hub';
 import { createHubDir } from '../../../core/client/project/hub-directory';
 import { getDefaultProjectName } from '../../../core/client/project/project-directory';
 import { readProjectFile, isProjectFileCommitted } from '../../../core/client/project/project-file';
@@ -77,6 +79,18 @@ async function register(
   });
 }
 
+/** Shows the message about a move to another hub, and offers to share what that hub doesn't have yet. */
+async function reportMove(app: App, project: Project, message: string, previousHub?: PreviousHub): Promise<void> {
+  const findItems = async (hub: PreviousHub) => listLeftBehind(hub, await openEditorCheckout(project.paths));
+  const items = previousHub === undefined ? [] : await findItems(previousHub).catch(onHubError(() => []));
+  const ids = items.map(({ id }) => id);
+  if (ids.length === 0) return showInfo(message);
+
+  const title = `Share ${pluralize(ids.length, 'Entry', 'Entries')} with the New Hub`;
+  const run = async () => app.sharing.share(project, await app.rules.plan(project.id, { kind: 'share', ids }));
+  return showInfo(message, { title, run });
+}
+
 /** @param customName overrides the default project name */
 async function connect(app: App, project: Project, registerAs: Register, customName?: string): Promise<void> {
   const { paths } = project;
@@ -84,6 +98,7 @@ async function connect(app: App, project: Project, registerAs: Register, customN
   const isNew = listDirectory(paths.contextDir).every((name) => name === path.basename(paths.hubDir));
   if (isNew) await requireCheckedOut(paths.contextDir).then(() => createHubDir(paths));
 
+  const previousHub = await readPreviousHub(paths, env);
   const result = await register(app, project, registerAs, customName);
   if (result === undefined) return;
 
@@ -98,8 +113,11 @@ async function connect(app: App, project: Project, registerAs: Register, customN
   if (previousConnection === undefined || previousConnection.hubId === hubId)
     showSuccess(`${name} is connected to ${address}`);
   else
-    void showInfo(
+    void reportMove(
+      app,
+      project,
       `${name} now shares with ${address}. Entries already shared with ${previousConnection.address} stay there.`,
+      previousHub,
     );
 
   if (taken !== undefined) {
