@@ -96,7 +96,11 @@ export const PRIVATE_REASON = 'Not imported, because it is private.';
 
 async function expandPath(requestedPath: string, root: string): Promise<readonly FoundFile[]> {
   const stats = await fsp.stat(requestedPath).catch(rethrowFileError('read', requestedPath));
-  if (!stats.isDirectory()) return [{ ...(await resolveLinks(requestedPath, root)), isNamed: true }];
+  if (!stats.isDirectory() && !stats.isFile()) {
+    const advice = 'To add its text as one entry, use "ctx add … --file".';
+    throw new HubError('cannot_create', `${requestedPath} is not a regular file.`, { advice });
+  }
+  if (stats.isFile()) return [{ ...(await resolveLinks(requestedPath, root)), isNamed: true }];
   const allFiles = await listFilesRecursively(requestedPath, SKIPPED_NAME);
   if (!allFiles.some(isImportable)) throw new HubError('bad_data', `${requestedPath} contains no Markdown files.`);
   const files = allFiles.filter((file) => isImportable(file) || isUnsupportedFormat(file));

@@ -178,7 +178,7 @@ export const checkForOldCopy = (io: HubCommandContext['io'], dataDir: string): P
  */
 async function adviseOtherHub({ io, dataDir, flags }: CommandRun): Promise<string | undefined> {
   if (flags.dataDir !== undefined) return undefined;
-  const { listOtherHubAddresses } = await import('../../core/client/setup/used-hubs');
+  const { listOtherHubAddresses } = await import('../../core/client/setup/move-hub');
   const addresses = await listOtherHubAddresses(io.env, dataDir).catch(onHubError(() => []));
   if (addresses.length === 0) return undefined;
   const advice = `Run it on the machine of the hub at ${escapeLine(addresses.join(' or '))}.`;

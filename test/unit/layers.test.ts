@@ -126,7 +126,7 @@ const CLIENT_INTERFACE: Readonly<Record<string, string>> = {
   follow: 'follow-source hub-source pending-updates update-sources withheld-rules',
   guides: 'guide-report',
   history: 'checkout-commit',
-  operations: 'change checkout find-quoting-entries import-entries previous-hub promote-drafts',
+  operations: 'change checkout find-quoting-entries import-entries promote-drafts',
   outbox: 'build-version outbox-view',
   project: `
     code-file context-file duplicate-ids entry-files guideline-sources hub-directory ignored-files import-history
@@ -138,7 +138,7 @@ const CLIENT_INTERFACE: Readonly<Record<string, string>> = {
     fix-files followed-rules has-rule-files instruction-source load-rules match-rules merge-checks plan-fixes
     project-changes read-adoption replay-history review-checklist rule-files rule-projects try-rules working-tree`,
   setup: `
-    browser-sign-in choose-project join move-hub moved-project reader-project registration used-hubs web-ui-link`,
+    browser-sign-in choose-project join move-hub moved-project reader-project registration web-ui-link`,
   'share-states': 'overshared-text project-item project-states rule-states unsettled-states version-base',
   state: `
     connected-projects connection-file departed-hub hub-folder joined-hubs query-consent signed-file worktree-link`,

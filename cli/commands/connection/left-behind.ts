@@ -3,9 +3,10 @@
 import { onHubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
 import { shellCommand } from '../../../core/base/shell-quote';
-import { hasLeftHub, listLeftBehind, type PreviousHub } from '../../../core/client/operations/previous-hub';
 import type { ProjectPaths } from '../../../core/client/project/project-directory';
+import type { PreviousHub } from '../../../core/client/setup/registration';
 import type { ProjectItem } from '../../../core/client/share-states/project-item';
+import { readConnection } from '../../../core/client/state/connection-file';
 import { createPrompter, type InputFlags } from '../../../core/machine/terminal/prompts';
 import { createNoticePrinter, pluralize, sanitizeLine } from '../../common/output';
 import type { CommandContext } from '../common/command-context';
@@ -20,9 +21,10 @@ const toIdOptions = (items: readonly ProjectItem[]): string[] => items.flatMap((
 
 /** The project is connected either way, so a failure is only a warning. */
 async function findLeftBehind(previousHub: PreviousHub, paths: ProjectPaths, io: ProgramIo): Promise<ProjectItem[]> {
-  if (!(await hasLeftHub(previousHub, paths, io.env))) return [];
+  if ((await readConnection(paths, io.env))?.hub_id === previousHub.id) return [];
   const { openCommandCheckout } = await import('../../common/open-checkout');
-  return listLeftBehind(previousHub, await openCommandCheckout(paths, io)).catch(
+  const checkout = await openCommandCheckout(paths, io);
+  return checkout.listLeftBehind(previousHub).catch(
     onHubError(({ message }) => {
       createNoticePrinter(io)(`Couldn't check what is only on the previous hub. ${message}`);
       return [];

@@ -9,13 +9,13 @@ import type { Command } from 'commander';
 import { HubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
 import { shellQuote } from '../../../core/base/shell-quote';
-import { readPreviousHub } from '../../../core/client/operations/previous-hub';
 import type { ProjectPaths } from '../../../core/client/project/project-directory';
 import { isProjectFileCommitted } from '../../../core/client/project/project-file';
 import { requireProjectName } from '../../../core/client/project/project-name';
 import { findOrphanedOutboxes } from '../../../core/client/setup/moved-project';
 import {
   readPreviousConnection,
+  readPreviousHub,
   registerWithAdminToken as registerProject,
   type RegistrationResult,
   registerWithJoinedHub,

@@ -6,7 +6,6 @@ import { type Command, Option } from 'commander';
 import { HubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
 import { shellQuote } from '../../../core/base/shell-quote';
-import { readPreviousHub } from '../../../core/client/operations/previous-hub';
 import { createContextFiles } from '../../../core/client/project/context-file';
 import {
   enableOneFilePerEntry,
@@ -24,6 +23,7 @@ import {
 } from '../../../core/client/project/project-directory';
 import { requireProjectName } from '../../../core/client/project/project-name';
 import { requireReadableProject } from '../../../core/client/setup/reader-project';
+import { readPreviousHub } from '../../../core/client/setup/registration';
 import {
   isMirrored,
   LOST_KEY_REASON,

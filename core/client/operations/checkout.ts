@@ -41,7 +41,9 @@ import type { LinkMove, MovedText } from '../project/document-links';
 import type { LocalEntry } from '../project/local-entries';
 import type { TextWithFiles, WrittenDocument } from '../project/pasted-files';
 import type { ProjectPaths } from '../project/project-directory';
+import type { PreviousHub } from '../setup/registration';
 import type { ProjectItem } from '../share-states/project-item';
+import { isNewAndCurrent } from '../share-states/project-states';
 import { type Connection, readProjectName } from '../state/connection-file';
 import type {
   Change,
@@ -236,6 +238,22 @@ export class Checkout {
   async findRecord(item: ProjectItem): Promise<string | undefined> {
     const { findRecord } = await import('./mirrored-records');
     return findRecord(this.loaded, item);
+  }
+
+  /**
+   * Lists what the previous hub has and this one lacks, if it is still in the files and still applies. Nothing moves by
+   * itself, because the new hub has other readers.
+   */
+  async listLeftBehind({ sharedIds }: PreviousHub): Promise<ProjectItem[]> {
+    if (sharedIds.length === 0) return [];
+    // A teammate may have shared the same files here already.
+    await this.receive(REQUEST_TIMEOUT_MS);
+    const items: ProjectItem[] = [];
+    for (const id of sharedIds) {
+      const item = await this.findItem(id);
+      if (item !== undefined && isNewAndCurrent(item) && item.privateFile === undefined) items.push(item);
+    }
+    return items;
   }
 
   /** Says whether a new decision is an ADR, and in which folder. */

@@ -22,6 +22,7 @@ import { pruneCaches } from '../cache/cache-lifecycle';
 import { catchUp } from '../cache/catch-up';
 import type { ConnectedProject } from '../state/connected-projects';
 import { readFolderConnection, writeConnection } from '../state/connection-file';
+import { readDataFile } from '../state/departed-hub';
 import type { HubFolder } from '../state/hub-folder';
 import { isMoveOf, listHubNames, readHubMoves, saveHubMove } from '../state/hub-moves';
 import { updateSavedHubs } from '../state/joined-hubs';
@@ -369,4 +370,11 @@ export async function followHub(request: MoveTarget, options: MoveOptions): Prom
   const keepsWorkingRoutes = request.trust !== undefined;
   const move = (hub: UsedHub): Promise<MoveResult> => moveTo(hub, target, { keepsWorkingRoutes }, options);
   return moveHubsWithSameId(hubs, server, move, options.signal);
+}
+
+/** Lists the addresses of the hubs that this machine uses, apart from the one in a data directory. */
+export async function listOtherHubAddresses(env: Env, dataDir: string): Promise<string[]> {
+  const ownId = readDataFile(dataDir, 'hub.id');
+  const hubs = (await listUsedHubs(env)).filter(({ hubId }) => hubId !== ownId);
+  return [...new Set(hubs.flatMap(({ routes }) => routes[0]?.addresses[0] ?? []))];
 }

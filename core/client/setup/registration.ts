@@ -18,6 +18,7 @@ import { readRepositoryIdentity } from '../../machine/git/repository-identity';
 import { defaultDataDir } from '../../machine/local-hub/default-data-dir';
 import { readHubFile } from '../../machine/local-hub/hub-file';
 import { toUserAndMachine } from '../../model/entry/entry';
+import { getRuleEntryId } from '../../model/entry/rule-id';
 import { withSalt } from '../../model/entry/salts';
 import { isLoopbackHost, parseHubAddress } from '../../model/protocol/hub-address';
 import type { Subscription } from '../../model/protocol/read-access';
@@ -138,6 +139,30 @@ async function verifyToken({ address, token, trust }: IssuedToken, signal: Abort
  */
 export const readPreviousConnection = (paths: ProjectPaths, env: Env): Promise<Connection | undefined> =>
   readOwnConnection(paths, env).catch(onHubError(() => undefined, 'config'));
+
+/** What a project has on its hub, which it leaves behind if it connects to another, such as its team's. */
+export interface PreviousHub {
+  readonly id: string;
+  readonly address: string;
+  /** The entries and rules that its readers have. A retracted one must not be offered to new readers. */
+  readonly sharedIds: readonly string[];
+}
+
+/** Call this before registering, which archives the ledger. */
+export async function readPreviousHub(paths: ProjectPaths, env: Env): Promise<PreviousHub | undefined> {
+  const connection = await readPreviousConnection(paths, env);
+  if (connection === undefined) return undefined;
+
+  // Registering is also how a user recovers from damaged files.
+  const versions = await readVersions(ensureHubFolder(paths, env)).catch(onHubError(() => undefined));
+  const sharedIds: string[] = [];
+  for (const chain of new Set(versions?.values())) {
+    const [first] = chain;
+    if (first?.sequence === undefined || chain.at(-1)?.redacted === true) continue;
+    sharedIds.push(getRuleEntryId(first.id) ?? first.id);
+  }
+  return { id: connection.hub_id, address: connection.hub_addr, sharedIds };
+}
 
 /**
  * Carries retractions over from the former project.

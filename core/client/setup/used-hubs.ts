@@ -8,7 +8,6 @@
 import type { Env } from '../../machine/files/platform';
 import type { PublicAddress } from '../../model/protocol/public-address';
 import { type ConnectedProject, listConnectedProjects } from '../state/connected-projects';
-import { readDataFile } from '../state/departed-hub';
 import { isMoveOf, listHubNames, readHubMoves } from '../state/hub-moves';
 import { type JoinedHub, readJoinedHubs } from '../state/joined-hubs';
 import { listAddresses } from '../transport/address-failover';
@@ -57,11 +56,4 @@ export async function listUsedHubs(env: Env): Promise<readonly UsedHub[]> {
     add(connection.hub_id, route, { joins: [], projects: [project] });
   }
   return hubs;
-}
-
-/** Lists the addresses of the hubs that this machine uses, apart from the one in a data directory. */
-export async function listOtherHubAddresses(env: Env, dataDir: string): Promise<string[]> {
-  const ownId = readDataFile(dataDir, 'hub.id');
-  const hubs = (await listUsedHubs(env)).filter(({ hubId }) => hubId !== ownId);
-  return [...new Set(hubs.flatMap(({ routes }) => routes[0]?.addresses[0] ?? []))];
 }

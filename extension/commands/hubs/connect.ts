@@ -9,7 +9,6 @@ import path from 'node:path';
 import * as vscode from 'vscode';
 import { HubError, getErrorMessage, onHubError } from '../../../core/base/errors';
 import { pluralize } from '../../../core/base/units';
-import { listLeftBehind, type PreviousHub, readPreviousHub } from '../../../core/client/operations/previous-hub';
 import { createHubDir } from '../../../core/client/project/hub-directory';
 import { getDefaultProjectName } from '../../../core/client/project/project-directory';
 import { readProjectFile, isProjectFileCommitted } from '../../../core/client/project/project-file';
@@ -17,7 +16,9 @@ import { ProjectChoiceError } from '../../../core/client/setup/choose-project';
 import { describeInvitation, joinWithInvitation } from '../../../core/client/setup/join';
 import { findOrphanedOutboxes } from '../../../core/client/setup/moved-project';
 import {
+  type PreviousHub,
   readPreviousConnection,
+  readPreviousHub,
   registerWithAdminToken,
   type RegistrationResult,
   registerWithJoinedHub,
@@ -81,7 +82,7 @@ async function register(
 
 /** Shows the message about a move to another hub, and offers to share what that hub doesn't have yet. */
 async function reportMove(app: App, project: Project, message: string, previousHub?: PreviousHub): Promise<void> {
-  const findItems = async (hub: PreviousHub) => listLeftBehind(hub, await openEditorCheckout(project.paths));
+  const findItems = async (hub: PreviousHub) => (await openEditorCheckout(project.paths)).listLeftBehind(hub);
   const items = previousHub === undefined ? [] : await findItems(previousHub).catch(onHubError(() => []));
   const ids = items.map(({ id }) => id);
   if (ids.length === 0) return showInfo(message);

@@ -5,6 +5,8 @@
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import readline from 'node:readline';
+import { Readable } from 'node:stream';
+import { createTooLargeError, type InputLimit } from '../../../core/base/input-limits';
 import { tryParseJson } from '../../../core/base/try-parse-json';
 import { rethrowFileError } from '../../../core/machine/files/file-errors';
 import { compareStrings } from '../../../core/model/context-files/fields';
@@ -54,6 +56,20 @@ function isAuditLine(value: unknown): value is AuditLine {
   return typeof line?.at === 'string' && typeof line.event === 'string';
 }
 
+/** Far longer than any event, because a crash or another program may have left a long run of other bytes. */
+const LINE_LIMIT: InputLimit = { maxBytes: 64 * 1024 * 1024, advice: 'Check that it is an audit log.' };
+
+/** A log may have any size, but readline holds a whole line in memory. */
+async function* limitLines(chunks: AsyncIterable<Buffer>, file: string): AsyncGenerator<Buffer> {
+  let lineBytes = 0;
+  for await (const chunk of chunks) {
+    const newlineIndex = chunk.lastIndexOf(LF);
+    lineBytes = newlineIndex === -1 ? lineBytes + chunk.length : chunk.length - newlineIndex - 1;
+    if (lineBytes > LINE_LIMIT.maxBytes) throw createTooLargeError(`A line of ${file}`, LINE_LIMIT);
+    yield chunk;
+  }
+}
+
 class HistoryReader {
   /** By their text, because several files may have the same line. */
   private readonly lines = new Map<string, AuditLine>();
@@ -65,7 +81,7 @@ class HistoryReader {
   async readFile(file: string, start = 0): Promise<void> {
     let lineNumber = 0;
     let previousTime = '';
-    const input = fs.createReadStream(file, start === 0 ? {} : { start });
+    const input = Readable.from(limitLines(fs.createReadStream(file, start === 0 ? {} : { start }), file));
     for await (const rawLine of readline.createInterface({ input, crlfDelay: Infinity })) {
       lineNumber++;
       for (const text of rawLine.split(LINE_START)) {

@@ -53,6 +53,7 @@ describe('oversized input (needs Git and POSIX devices)', () => {
     ['share learning -', ENTRY_LIMIT],
     ['share --from huge.md', /larger than 256 MiB/],
     ['import huge.md', /limit of 1048576/],
+    ['import /dev/stdin', /not a regular file/],
     ['join -', /larger than 1 MiB/],
     ['connection register --token-file -', /larger than 1 MiB/],
     ['hub status --addr 127.0.0.1:1 --token-file -', /larger than 1 MiB/],
@@ -62,6 +63,12 @@ describe('oversized input (needs Git and POSIX devices)', () => {
       assert.match((await runWithPipe(command.split(' '))).stderr, limit);
     });
   }
+
+  it('is refused as an audit log, which may have any number of lines', async () => {
+    await shop.print('hub', 'backup', '../backup', '--data-dir', hub.dataDir);
+    const { stderr } = await shop.run('hub', 'restore', '../backup', '--data-dir', '../new', '--audit-file', 'huge.md');
+    assert.match(stderr, /A line of .*huge\.md is larger than 64 MiB/);
+  });
 
   it('is refused before it is parsed, by the size of its text and not of its encoding', async () => {
     const body = 'word '.repeat(MAX_CONTENT_BYTES / 4);
