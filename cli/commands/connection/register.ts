@@ -15,6 +15,7 @@ import { requireProjectName } from '../../../core/client/project/project-name';
 import { findOrphanedOutboxes } from '../../../core/client/setup/moved-project';
 import {
   readPreviousConnection,
+  readPreviousHub,
   registerWithAdminToken as registerProject,
   type RegistrationResult,
   registerWithJoinedHub,
@@ -33,10 +34,12 @@ import { promptSecret } from '../../../core/machine/terminal/process-io';
 import { isClientName } from '../../../core/model/entry/entry';
 import { nameRepositories } from '../../../core/model/entry/untrusted-text';
 import { isLoopbackHost, parseHubAddress } from '../../../core/model/protocol/hub-address';
+import { formatPendingApproval } from '../../../core/model/protocol/read-access';
 import { requireToken } from '../../../core/model/protocol/token';
 import { addCommand, printResult, createNoticePrinter, pluralize } from '../../common/output';
 import { explainWorktreeName } from '../../common/worktree-name';
 import { type CommandContext, requireCurrentProject } from '../common/command-context';
+import { offerLeftBehind, reportLeftBehind } from './left-behind';
 import { type SubscriptionFlags, parseSubscriptionFlags, addSubscriptionFlags } from './subscription';
 
 interface RegisterFlags extends SubscriptionFlags {
@@ -201,6 +204,7 @@ async function runRegister(
       ? registration
       : registration.catch(explainDepartedHub(operatedHub.departedHub));
   };
+  const previousHub = await readPreviousHub(paths, env);
   const result = await (joinedHub === undefined
     ? registerAsAdmin()
     : registerWithJoinedHub(paths, env, joinedHub, registrationOptions));
@@ -212,6 +216,9 @@ async function runRegister(
   if (nameWarning !== undefined) createNoticePrinter(io)(`${nameWarning.problem} ${nameWarning.advice}`);
 
   await warnAboutOrphanedEntries(paths, result.connection.project, io);
+  if (previousHub === undefined) return;
+  await reportLeftBehind(previousHub, paths, io);
+  await offerLeftBehind(previousHub, paths, flags, context);
 }
 
 /** A rebuilt container has a new user key, but entries that were signed with the old key may still be queued. */
@@ -228,7 +235,7 @@ const formatSubjectAndVerb = (people: readonly string[], verb: string): string =
   `${people.map(nameRepositories).join(' and ')} ${people.length === 1 ? `${verb}s` : verb}`;
 
 function printRegistration(
-  { connection, clientId, others: otherPublishers, ...extraFields }: RegistrationResult,
+  { connection, clientId, isPending, others: otherPublishers, ...extraFields }: RegistrationResult,
   isNameConfirmed: boolean,
   flags: RegisterFlags,
   io: ProgramIo,
@@ -257,7 +264,17 @@ function printRegistration(
     );
   }
 
-  const fields = { address, project, client, client_id: clientId, hub: hubId, others: otherPublishers, ...extraFields };
+  const fields = {
+    address,
+    project,
+    client,
+    client_id: clientId,
+    hub: hubId,
+    others: otherPublishers,
+    ...extraFields,
+    ...(isPending && { pending_approval: true }),
+  };
+  if (isPending) createNoticePrinter(io)(formatPendingApproval(clientId));
   printResult(
     flags,
     io,

@@ -41,7 +41,9 @@ import type { LinkMove, MovedText } from '../project/document-links';
 import type { LocalEntry } from '../project/local-entries';
 import type { TextWithFiles, WrittenDocument } from '../project/pasted-files';
 import type { ProjectPaths } from '../project/project-directory';
+import type { PreviousHub } from '../setup/registration';
 import type { ProjectItem } from '../share-states/project-item';
+import { isNewAndCurrent } from '../share-states/project-states';
 import { type Connection, readProjectName } from '../state/connection-file';
 import type {
   Change,
@@ -56,7 +58,7 @@ import type {
 } from './change';
 import type { RuleChange, RuleChangeResult } from './change-rules';
 import { assertUnambiguous, editFiles } from './edit-files';
-import type { Identity } from './identify';
+import type { FileKind, Identity } from './identify';
 import type { ImportInput, ImportResult } from './import-entries';
 import { type CheckoutOptions, LoadedProject } from './loaded-project';
 import type { MentioningText } from './mention-notice';
@@ -195,6 +197,12 @@ export class Checkout {
     return identity === undefined ? undefined : { id: identity.id };
   }
 
+  /** Says what a name that {@link identify} didn't find refers to, if it looks like a file's path. */
+  async identifyFile(reference: string): Promise<FileKind | undefined> {
+    const { identifyFile } = await import('./identify');
+    return identifyFile(this.loaded, reference);
+  }
+
   /** Finds the folder on this machine in which the user can change another project's entry. */
   async findOwnerFolder(entry: EntryView): Promise<string | undefined> {
     const { findOwnerFolder } = await import('./identify');
@@ -230,6 +238,22 @@ export class Checkout {
   async findRecord(item: ProjectItem): Promise<string | undefined> {
     const { findRecord } = await import('./mirrored-records');
     return findRecord(this.loaded, item);
+  }
+
+  /**
+   * Lists what the previous hub has and this one lacks, if it is still in the files and still applies. Nothing moves by
+   * itself, because the new hub has other readers.
+   */
+  async listLeftBehind({ sharedIds }: PreviousHub): Promise<ProjectItem[]> {
+    if (sharedIds.length === 0) return [];
+    // A teammate may have shared the same files here already.
+    await this.receive(REQUEST_TIMEOUT_MS);
+    const items: ProjectItem[] = [];
+    for (const id of sharedIds) {
+      const item = await this.findItem(id);
+      if (item !== undefined && isNewAndCurrent(item) && item.privateFile === undefined) items.push(item);
+    }
+    return items;
   }
 
   /** Says whether a new decision is an ADR, and in which folder. */

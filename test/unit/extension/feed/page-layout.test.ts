@@ -164,7 +164,7 @@ describe("an entry's page", () => {
     });
     const links: EntryLinks = { ...LINKS, resolve: ({ id }) => (id === 'b' ? other : undefined) };
     const { notices, text } = layOutEntry(entry, links);
-    const link = '<a href="b"><bdi>Use [UUIDs](x)</bdi></a>';
+    const link = '<a href="b"><bdi>Use UUIDs</bdi></a>';
     assert.deepEqual(
       [...notices, text.body].map((node) => printHtml(node)),
       [
