@@ -7,8 +7,7 @@ import { shellCommand } from '../../../core/base/shell-quote';
 import { pluralize } from '../../../core/base/units';
 import { findRepliesBeforeAccepting, saveReadPositions } from '../../../core/client/catalog/user-feed';
 import type { StepResult } from '../../../core/client/operations/change';
-import type { Checkout } from '../../../core/client/operations/checkout';
-import type { AcceptPlan } from '../../../core/client/operations/plan-accept';
+import type { Checkout, PlanOf } from '../../../core/client/operations/checkout';
 import { createPrompter, type InputFlags } from '../../../core/machine/terminal/prompts';
 import { keepNewestNotes } from '../../../core/model/entry/notes';
 import { getAcceptanceLabel } from '../../../core/model/entry/stage-notes';
@@ -42,7 +41,7 @@ interface AcceptFlags extends InputFlags {
  */
 async function showReplies(
   { catalog }: Checkout,
-  plan: AcceptPlan,
+  plan: PlanOf<'accept'>,
   flags: InputFlags,
   io: ProgramIo,
 ): Promise<boolean> {

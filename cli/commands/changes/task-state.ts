@@ -61,6 +61,8 @@ async function changeOwnTask(text: string, subcommand: Subcommand, flags: JsonFl
   const [verb, state, , successLabel] = subcommand;
   const checkout = await openCurrentCheckout({ io: withGitMemory(io) });
   const taskId = await findTaskId(checkout, text, verb, state);
+  // Only the hub knows whether a user of another project has finished it.
+  if (state === 'open') await checkout.receive();
   const { catalog } = checkout;
   const history = await catalog.history({ origin: catalog.project, id: taskId }).catch(onHubError(() => undefined));
   const isDoneElsewhere = history?.entry.done_by !== undefined;

@@ -1,12 +1,16 @@
 /** Formats the feed for a terminal, and as a Markdown digest. */
 
 import { DAY_MS, pluralize } from '../../../core/base/units';
-import type { Backlog, MentionedEntry, RepliedEntry } from '../../../core/client/catalog/catalog';
+import type {
+  Backlog,
+  DecidedProposal,
+  FlagAnswer,
+  MentionedEntry,
+  RepliedEntry,
+} from '../../../core/client/catalog/catalog';
 import type { UserFeed } from '../../../core/client/catalog/user-feed';
 import { widenAngleBrackets, withoutBackticks } from '../../../core/integrations/chat/chat-text';
 import { defuseForHost, quoteForHost } from '../../../core/integrations/ci/host-markdown';
-import type { FlagAnswer } from '../../../core/machine/cache-db/entry-reader';
-import type { DecidedProposal } from '../../../core/machine/cache-db/for-you';
 import { formatLocalDay } from '../../../core/model/context-files/entry-input';
 import { CLOCK_SKEW_LABEL } from '../../../core/model/entry/clock-skew';
 import { getKindInfo, getPreviewText } from '../../../core/model/entry/entry-kind';

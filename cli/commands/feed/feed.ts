@@ -5,7 +5,7 @@ import { HubError, onHubError } from '../../../core/base/errors';
 import { getAt } from '../../../core/base/get-at';
 import type { ProgramIo } from '../../../core/base/program-io';
 import { loadReadMark } from '../../../core/client/cache/read-marks';
-import type { Catalog, MentionedEntry } from '../../../core/client/catalog/catalog';
+import type { Catalog, DecidedProposal, FlagAnswer, MentionedEntry } from '../../../core/client/catalog/catalog';
 import {
   isSmallImport,
   loadLatestEntries,
@@ -22,8 +22,6 @@ import {
   requireHubProject,
   resolveReaderProject,
 } from '../../../core/client/setup/reader-project';
-import type { FlagAnswer } from '../../../core/machine/cache-db/entry-reader';
-import type { DecidedProposal } from '../../../core/machine/cache-db/for-you';
 import { formatLocalDay } from '../../../core/model/context-files/entry-input';
 import { ENTRY_KINDS } from '../../../core/model/entry/entry-kind';
 import { keepNewestNotes } from '../../../core/model/entry/notes';

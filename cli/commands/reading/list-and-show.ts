@@ -3,8 +3,7 @@
 import path from 'node:path';
 import type { Command } from 'commander';
 import { HubError, onHubError } from '../../../core/base/errors';
-import type { Catalog } from '../../../core/client/catalog/catalog';
-import type { Listing } from '../../../core/client/catalog/list-entries';
+import type { Catalog, Listing } from '../../../core/client/catalog/catalog';
 import { describeDuplicateId, findDuplicateIds } from '../../../core/client/project/duplicate-ids';
 import { describeUnreadEntryFiles } from '../../../core/client/project/entry-files';
 import type { ProjectPaths } from '../../../core/client/project/project-directory';

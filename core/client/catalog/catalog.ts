@@ -13,7 +13,7 @@ import { lazy } from '../../base/lazy';
 import { type GuideView, parseGuideReference } from '../../documents/guides/guide';
 import { isPage } from '../../documents/guides/page-names';
 import { selectSyncProgress, type SyncProgress } from '../../machine/cache-db/entry-cache';
-import { EntryReader, type EntryHistory } from '../../machine/cache-db/entry-reader';
+import { EntryReader, type EntryHistory, type FlagAnswer } from '../../machine/cache-db/entry-reader';
 import { selectEntryUpTo, selectNumberedVersion } from '../../machine/cache-db/feed-queries';
 import {
   type ForYou,
@@ -26,6 +26,7 @@ import {
   type RepliedEntry,
   selectForYou,
   type Answer,
+  type DecidedProposal,
 } from '../../machine/cache-db/for-you';
 import { type Backlog, type ImportOrder, selectImported } from '../../machine/cache-db/import-queries';
 import { selectNote, selectNotedBy } from '../../machine/cache-db/note-table';
@@ -649,9 +650,12 @@ export type {
   AnswerOptions,
   Backlog,
   Category,
+  DecidedProposal,
   EntryHistory,
   Feed,
+  FlagAnswer,
   Answer,
+  Listing,
   MentionedEntry,
   ProgressListener,
   ProjectTotals,

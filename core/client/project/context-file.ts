@@ -32,7 +32,7 @@ import { toLegacyInput } from '../../stored-forms/legacy-input';
 import {
   enableOneFilePerEntry,
   findMainFile,
-  getNewEntryFile,
+  loadEntryFileNamer,
   hasMainFiles,
   listEntryFiles,
   listMainFiles,
@@ -232,9 +232,9 @@ async function applyUpdate<T>(
 type Layout = Pick<AddInputsOptions, 'getNewFile' | 'template'>;
 
 /** @param startsPerEntry the result of {@link startsWithOneFilePerEntry} */
-function toLayout(paths: ProjectPaths, type: EntryType, startsPerEntry: boolean): Layout {
+async function toLayout(paths: ProjectPaths, type: EntryType, startsPerEntry: boolean): Promise<Layout> {
   if (startsPerEntry || usesOneFilePerEntry(paths))
-    return { getNewFile: (input) => getNewEntryFile(paths, input), template: '' };
+    return { getNewFile: await loadEntryFileNamer(paths), template: '' };
   const mainFile = findMainFile(paths, type);
   return { getNewFile: () => mainFile, template: getFileTemplate(type) };
 }
@@ -265,7 +265,7 @@ export async function addEntries(
   const startsPerEntry = await startsWithOneFilePerEntry(paths);
   if (startsPerEntry && options.dryRun !== true && inputs.length > 0) await createLayout(paths, true);
 
-  const layout = toLayout(paths, type, startsPerEntry);
+  const layout = await toLayout(paths, type, startsPerEntry);
   const addOutcomes = await updateContextFiles(paths, type, options, (files) => {
     const addOptions = { type, matchContent, mayReplace, toOtherForm: toLegacyInput, ...layout };
     const { changes, outcomes } = addInputs(files, inputs, addOptions);
@@ -315,7 +315,7 @@ export async function addEntry(
   const added = await tryAddingNewEntry(paths, input, options);
   if (added !== undefined) return added;
 
-  const getsNewFile = usesOneFilePerEntry(paths) && !fs.existsSync(getNewEntryFile(paths, input));
+  const getsNewFile = usesOneFilePerEntry(paths) && !fs.existsSync((await loadEntryFileNamer(paths))(input));
   const onlyId = getsNewFile ? input.id : undefined;
   const [outcome] = await addEntries(paths, input.type, [input], { ...options, onlyId });
   if (outcome === undefined) throw new Error('expected one outcome per input');

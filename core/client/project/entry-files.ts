@@ -218,11 +218,18 @@ export async function describeUnreadEntryFiles(paths: ProjectPaths): Promise<rea
 /** Keeps paths well below the Windows limit of 260 characters. */
 const MAX_SLUG_LENGTH = 40;
 
-/** Returns the path for a new entry's own file. A hash of the ID keeps entries with the same time and title apart. */
-export function getNewEntryFile(
-  paths: ProjectPaths,
-  { type, id, date, title }: Pick<EntryInput, 'type' | 'id' | 'date' | 'title'>,
-): string {
-  const parts = [date, sanitizeName(title, MAX_SLUG_LENGTH), sha256Hex(id).slice(0, 6)];
-  return path.join(paths.entryFolders[type], `${parts.filter((part) => part !== '').join('-')}.md`);
+type GetEntryFile = (input: Pick<EntryInput, 'type' | 'id' | 'date' | 'title'>) => string;
+
+/**
+ * Returns the function that names a new entry's own file. A hash of the ID keeps entries with the same time and title
+ * apart. A title with a secret is left out, because the name would keep it after the title is corrected.
+ */
+export async function loadEntryFileNamer(paths: ProjectPaths): Promise<GetEntryFile> {
+  // Commands that only read don't need the scanner.
+  const { findSecret } = await import('../../model/protocol/secret-scanner');
+  return ({ type, id, date, title }) => {
+    const slug = findSecret(title) === undefined ? sanitizeName(title, MAX_SLUG_LENGTH) : '';
+    const parts = [date, slug, sha256Hex(id).slice(0, 6)];
+    return path.join(paths.entryFolders[type], `${parts.filter((part) => part !== '').join('-')}.md`);
+  };
 }

@@ -8,7 +8,7 @@
 import { ACCEPT_TOOL, type DraftStatus, type EntryEvent } from '../entry/stage';
 import { findFinishedState, getDeclaredStage } from '../entry/status';
 import { findRejection } from '../fields/status-doubt';
-import type { Version } from './lifecycle';
+import type { Version } from './news';
 import { findSuccessorReference } from './references';
 
 type EndStatus = Extract<EntryEvent, 'rejected' | 'retired' | 'replaced' | 'done' | 'skipped'>;

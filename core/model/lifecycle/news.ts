@@ -11,7 +11,7 @@ import type { DeclaredStage } from '../fields/status';
 import { findSuccessorReference } from './references';
 
 /** A version of an entry. One that exists only in the reader's checkout has no client and no time of arrival. */
-type Version = Pick<StoredEntry, 'origin' | 'id' | 'type' | 'content' | 'sequence' | 'timestamp'> & {
+export type Version = Pick<StoredEntry, 'origin' | 'id' | 'type' | 'content' | 'sequence' | 'timestamp'> & {
   readonly [Key in 'client' | 'received_at' | 'supersedes' | 'meta']?: StoredEntry[Key] | undefined;
 } & { readonly declaredStage?: DeclaredStage | undefined };
 type Versions = readonly Version[];

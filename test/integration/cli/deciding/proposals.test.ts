@@ -73,7 +73,7 @@ describe('a proposal', function () {
         const author = await repository.connect(home);
         git(author, 'switch', '-qc', 'carrier');
         const file = isRecord ? ADR : '.context/DECISIONS.md';
-        const name = isRecord ? 'ADR-1' : 'carrier';
+        const name = isRecord ? 'ADR-1' : `carrier-${project}`;
         if (isRecord) {
           fs.mkdirSync(path.join(author.cwd, 'docs/adr'), { recursive: true });
           const sections = `## Status\n\nProposed\n\n## Context\n\n${QUESTION}\n\n## Decision\n\nAdd a carrier.\n`;
@@ -115,7 +115,8 @@ describe('a proposal', function () {
         assert.deepEqual((await bob.json<Feed>('feed')).results, []);
 
         mergeBranch(author);
-        await (isMirrored ? repository.merge(hub, author) : repository.push(author));
+        git(author, 'push', '-q', 'origin', 'main');
+        if (isMirrored) await operate(hub, 'mirror', '--now');
         await author.print('sync');
         const { rows } = (await page.get('/v1/for-you')).body as ForYouList;
         assert.match(`${rows[0]?.summary}: ${rows[0]?.quote}`, /^Accepted by ada: Billing moves last/);
@@ -150,7 +151,7 @@ describe('a proposal', function () {
     const agreement = await reply(cleo, number, '--agree');
     assert.equal(await readTally(ada, number), 'Agreed: cleo · Objects: bob · Waiting for: dirk');
 
-    await bob.print('retract', objection, '--yes');
+    await bob.print('retract', objection, '--json');
     await operate(hub, 'hide', agreement);
     const newcomer = await startProject(await joinTeam(hub, 'eve'), 'web');
     for (const user of [ada, newcomer]) assert.equal(await readTally(user, number), 'Waiting for: bob, cleo, dirk');
@@ -197,7 +198,7 @@ describe('a proposal', function () {
       ['bot', '--agent'],
       ['--repository', 'shop'],
     ]) {
-      const { token } = await operate<{ token: string }>(hub, 'invite', ...invitee);
+      const { line: token } = await operate<{ line: string }>(hub, 'invite', ...invitee);
       const session = await openSession({ address: hub.address, token, trust });
       const to = { origin: 'shop', type: 'decision', id: 'tokens' } as const;
       await assert.rejects(session.reply(to, '', undefined, undefined, 'agree'), { code: 'forbidden' });

@@ -54,7 +54,7 @@ describe('tasks and teams', function () {
     assert.equal((await listMine(bob)).length, 2);
     await bob.print('task', 'done', 'rotate the');
     const { entry } = await bob.json<{ entry: { replies: { sequence: number }[] } }>('show', '1');
-    await bob.print('retract', `${entry.replies.at(-1)?.sequence}`, '--yes');
+    await bob.print('retract', `${entry.replies.at(-1)?.sequence}`, '--json');
     assert.equal((await listMine(bob)).length, 2);
 
     const teammate = await startProject(await joinTeam(hub, 'dirk'), 'shop');
@@ -104,7 +104,7 @@ describe('tasks and teams', function () {
     const file = path.join(hub.dataDir, 'clients.json');
     fs.writeFileSync(file, JSON.stringify({ ...JSON.parse(fs.readFileSync(file, 'utf8')), shared_items: undefined }));
     hub = await startHub({ dataDir: hub.dataDir, args: ['--no-rate-limit', '--port', `${hub.port}`] });
-    await tell('Later', '@everyone, look.');
-    assert.deepEqual(await listMentions(cleo), ['Later']);
+    await tell('Afterwards', '@everyone, look.');
+    assert.deepEqual(await listMentions(cleo), ['Afterwards']);
   });
 });

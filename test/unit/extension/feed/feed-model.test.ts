@@ -382,27 +382,26 @@ describe('feed model', () => {
     const edited = { client: 'bea@laptop', at: '' };
     const retirement = { title: '', content: '', declaredStage: 'obsolete' } as const;
     const successor = { project: 'beta', id: 'id-2', type: 'decision', title: '' } as const;
-    const cases: readonly (readonly [caveat: string | undefined, event: string, Partial<ReceivedView>])[] = [
-      [undefined, 'Shared', {}],
-      [undefined, 'Merged', { mirrored: true }],
-      [undefined, 'Merged', { merged: true, edited }],
-      [undefined, 'Updated', { mirrored: true, edited }],
-      ['draft', 'Drafted', { stage: 'draft', draft, mirrored: true }],
-      ['draft retirement', 'Change proposed', { draft, mirrored: true, proposed: retirement }],
-      ['draft edit', 'Change proposed', { draft, proposed: { ...retirement, declaredStage: 'current' } }],
-      ['retirement proposed', 'Change proposed', { draft: { client: 'bea@laptop' }, proposed: retirement }],
-      ['proposed', 'Merged', { stage: 'proposed', mirrored: true }],
-      ['replaced', 'Replaced', { stage: 'obsolete', successor }],
-      ['retired', 'Retired', { stage: 'obsolete', merged: true }],
-      ['rejected', 'Rejected', { stage: 'obsolete', rejection: 'rejected' }],
-      ['done', 'Done', { stage: 'obsolete', type: 'task', content: 'Ship it\n\n**Status**: Done' }],
-      ['check status', 'Shared', { doubt: '{proposed | accepted}' }],
+    const cases: readonly (readonly [caveat: string | undefined, Partial<ReceivedView>])[] = [
+      [undefined, {}],
+      [undefined, { mirrored: true }],
+      [undefined, { merged: true, edited }],
+      [undefined, { mirrored: true, edited }],
+      ['draft', { stage: 'draft', draft, mirrored: true }],
+      ['draft retirement', { draft, mirrored: true, proposed: retirement }],
+      ['draft edit', { draft, proposed: { ...retirement, declaredStage: 'current' } }],
+      ['retirement proposed', { draft: { client: 'bea@laptop' }, proposed: retirement }],
+      ['proposed', { stage: 'proposed', mirrored: true }],
+      ['replaced', { stage: 'obsolete', successor }],
+      ['retired', { stage: 'obsolete', merged: true }],
+      ['rejected', { stage: 'obsolete', rejection: 'rejected' }],
+      ['done', { stage: 'obsolete', type: 'task', content: 'Ship it\n\n**Status**: Done' }],
+      ['check status', { doubt: '{proposed | accepted}' }],
     ];
-    for (const [caveat, event, fields] of cases) {
-      assert.equal(findCaveat(entry(1, fields)), caveat);
-      const text = describeNews(entry(1, fields), 'en');
-      assert.match(text ?? '', new RegExp(`^${event} on .*\\d:\\d\\d`));
-    }
+    for (const [caveat, fields] of cases) assert.equal(findCaveat(entry(1, fields)), caveat);
+    const { news, ...fields } = entry(1);
+    const accepted = { ...fields, news: news && { ...news, event: 'accepted' as const } };
+    assert.match(describeNews(accepted, 'en') ?? '', /^Accepted on .*\d:\d\d/);
   });
 
   it('lists a flagged entry of the project apart from the others', () => {

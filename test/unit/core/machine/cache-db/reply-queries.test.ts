@@ -25,7 +25,7 @@ describe('the versions that may have replies for a user', () => {
       for (let sequence = 1; sequence <= REPLY_COUNT; sequence++) {
         const id = `e-${sequence}`;
         sql.run(
-          `insert into replies values (?, '', 'shop', ?, 'decision', 'bob@desk', 'bob', '', 'Yes', null, null)`,
+          `insert into replies values (?, '', 'shop', ?, 'decision', 'bob@desk', 'bob', '', 'Yes', null, null, null, null)`,
           sequence,
           id,
         );

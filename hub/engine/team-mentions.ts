@@ -3,10 +3,10 @@
  * meaning anyone, so an upgrade must not tell users of it.
  */
 
-import type { LogEngine } from '../engine/log-engine';
-import { updateSharedItem } from '../engine/shared-store';
 import type { ClientTable } from '../state/client-table';
 import { findSharedItem } from '../state/shared-items';
+import type { LogEngine } from './log-engine';
+import { updateSharedItem } from './shared-store';
 
 const KEY = 'team mentions since';
 
