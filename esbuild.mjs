@@ -49,8 +49,8 @@ function thirdPartyNotices(inputs) {
     const { name, version, license } = JSON.parse(fs.readFileSync(path.join(folder, 'package.json'), 'utf8'));
     const file = fs.readdirSync(folder).find((entry) => /^(?:licen[cs]e|copyright)/i.test(entry));
     if (license === undefined && file === undefined) throw new Error(`${name} has no license and must not be bundled`);
-    // Mermaid's packages list the code that they adapted in a second file.
-    const texts = [file, 'THIRD_PARTY_NOTICES']
+    // Mermaid's packages and stopword list the work that they adapted in a second file.
+    const texts = [file, 'THIRD_PARTY_NOTICES', 'dist/3rd-party.txt']
       .filter((entry) => entry !== undefined && fs.existsSync(path.join(folder, entry)))
       .map((entry) => fs.readFileSync(path.join(folder, entry), 'utf8').trim());
     return `${name} ${version} (${license})\n\n${texts.join('\n\n')}`;
@@ -189,6 +189,8 @@ export async function bundleProducts(outdir, plugins = [], define = {}) {
     alias: {
       'jsonc-parser': 'jsonc-parser/lib/esm/main.js',
       'any-ascii': './names.js',
+      // Only this build lets esbuild drop the languages that we don't use.
+      stopword: 'stopword/dist/stopword.esm.mjs',
     },
   };
   const minified = { ...options, minify: !process.argv.includes('--dev'), keepNames: true };

@@ -4,6 +4,7 @@ import { findQueryNumbers, type RecordNumber } from '../../documents/records/num
 import { removeLabels } from './field-labels';
 import { createGermanMatcher, findGermanLines, looksGerman } from './german';
 import { toSearchedText } from './searched-text';
+import { createStopWordTest, isEnglishStopWord } from './stop-words';
 import {
   findOtherSpellings,
   splitQueryWords,
@@ -108,21 +109,7 @@ export function highlightTerms(text: string, terms: ReadonlySet<string>): readon
   return [...parts, normalizedText.slice(highlightEnd)];
 }
 
-/** Common words that say nothing about a query's topic. */
-const STOP_WORDS: ReadonlySet<string> = new Set(
-  `a about after again all also always am an and another any anybody anyone anything are aren as at be because been before
-  being between both but by can cannot could couldn did didn do does doesn doing don done during each either else ever every
-  everybody everyone everything for from further get gets getting give go goes going got had has hasn have haven having he
-  her here hers him his how however i if in instead into is isn it its itself just let ll made make makes many may me might
-  mine more most much must my need needs neither never no nobody none nor not nothing now of off often on once one only onto
-  or other others otherwise our ours out over own per please put rather really s same say says shall she should shouldn
-  since so some somebody someone something still such t take than that the their theirs them themselves then there these
-  they thing things this those though through thus to too under until up upon us use used uses using ve very via want wants
-  was wasn way we were weren what when where whether which while who whom whose why will with within without won would
-  wouldn yes yet you your yours`.split(/\s+/),
-);
-
-export const isStopWord = (word: string): boolean => STOP_WORDS.has(word.toLowerCase());
+const splitQuery = (text: string): readonly string[] => splitTokens(text).flatMap(splitQueryWords);
 
 /** A word of a query that may be unfinished or mistyped. */
 export interface QueryWord {
@@ -205,7 +192,8 @@ const NAME_WEIGHT = 10;
  * word must count once.
  */
 export function extractQueryTerms(text: string): readonly string[] {
-  const words = splitTokens(text).flatMap(splitQueryWords);
+  const words = splitQuery(text);
+  const isStopWord = createStopWordTest(words);
   const keywords = words.filter((word) => !isStopWord(word));
   // Keep stop words if the query has nothing else, as in "to be or not to be".
   return [...new Set((keywords.length === 0 ? words : keywords).flatMap(toQueryTerms))];
@@ -213,7 +201,7 @@ export function extractQueryTerms(text: string): readonly string[] {
 
 function buildQuery(text: string, phrases: readonly string[]): Query {
   const spellings = splitTokens(text).flatMap(findOtherSpellings);
-  const alternativeTerms = spellings.filter((word) => !isStopWord(word)).flatMap(toQueryTerms);
+  const alternativeTerms = spellings.filter((word) => !isEnglishStopWord(word)).flatMap(toQueryTerms);
   return {
     terms: [...new Set([...extractQueryTerms(text), ...alternativeTerms])],
     phrases: phrases
@@ -230,6 +218,8 @@ export function parseStrictQuery(text: string): Query {
   const phrases = (text.match(QUOTED_PHRASE) ?? []).map((quotedPhrase) => quotedPhrase.slice(1, -1));
   return buildQuery(text, phrases);
 }
+
+type WordTest = (word: string) => boolean;
 
 const MIN_PREFIX_LENGTH = 3;
 const MIN_TYPO_LENGTH = 4;
@@ -248,7 +238,7 @@ const ACRONYM = /^[A-Z]{2,5}$/;
 const STEMMED_ACRONYM = /^[A-Za-z][A-Z]S$/;
 
 /** Lists the words that may be completed or corrected. Technical names become '', so that they still count as last. */
-function listQueryWords(text: string): readonly QueryWord[] {
+function listQueryWords(text: string, isStopWord: WordTest): readonly QueryWord[] {
   const words = splitTokens(text)
     .flatMap((token) => (TECHNICAL_TOKEN.test(token) ? [''] : splitWords(token)))
     .map((word) => (ACRONYM.test(word) ? '' : word));
@@ -273,7 +263,7 @@ export const toTitleKey = (text: string): string =>
 /** Matches snake_case and camelCase names. A hyphen also joins ordinary words, and `macOS` or `iPhone` is a product. */
 const IDENTIFIER = /^(?:[A-Za-z][A-Za-z\d]*(?:_[A-Za-z\d]+)+|[a-z]{2,}[A-Z][a-z][A-Za-z\d]*)$/;
 
-function listKeywords(text: string): Keyword[] {
+function listKeywords(text: string, isStopWord: WordTest): Keyword[] {
   const keywords: Keyword[] = [];
   for (const token of new Set(splitTokens(text))) {
     if (IDENTIFIER.test(token)) {
@@ -290,7 +280,7 @@ function listKeywords(text: string): Keyword[] {
 const MIN_SYNONYMS = 6;
 
 /** Whether a query is a list of synonyms. Unlike a sentence, it has hardly any stop words. */
-function isSynonymList(text: string): boolean {
+function isSynonymList(text: string, isStopWord: WordTest): boolean {
   const words = text.trim().split(/\s+/);
   return (
     words.length >= MIN_SYNONYMS && !text.includes('?') && words.filter(isStopWord).length < words.length / MIN_SYNONYMS
@@ -303,12 +293,13 @@ export function parseQuery(text: string): Query {
   if (query.phrases.length > 0) return query;
   // Symbols such as `@>` have no terms. A wildcard or an unfinished quotation asks for nothing in particular.
   if (query.terms.length === 0 && !/^\*?[\s"“”„«»]*$/.test(text.trim())) return parseAllWordsQuery(text);
+  const isStopWord = createStopWordTest(splitQuery(text));
   return {
     ...query,
-    words: listQueryWords(text),
-    keywords: listKeywords(text),
+    words: listQueryWords(text, isStopWord),
+    keywords: listKeywords(text, isStopWord),
     acronyms: splitWords(text).filter((word) => STEMMED_ACRONYM.test(word)),
-    isSynonymList: isSynonymList(text),
+    isSynonymList: isSynonymList(text, isStopWord),
     isOneName: !/\s/.test(text.trim()),
     numbers: findQueryNumbers(text),
   };
@@ -325,7 +316,7 @@ export function extractTopic(names: readonly string[], text: string): Query {
   const termCounts = new Map<string, number>();
   const countTerms = (words: readonly string[], weight: number): void => {
     for (const word of words) {
-      if (isStopWord(word)) continue;
+      if (isEnglishStopWord(word)) continue;
       for (const term of new Set(toSearchTerms(word))) {
         if (/\p{L}{2}/u.test(term)) termCounts.set(term, (termCounts.get(term) ?? 0) + weight);
       }

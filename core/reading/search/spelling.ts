@@ -3,8 +3,9 @@
 import { lazy } from '../../base/lazy';
 import type { Correction } from '../../model/entry/search-corrections';
 import type * as EnglishWords from './english-words';
-import { isStopWord, MAX_WORD_LENGTH, type QueryWord } from './query';
+import { MAX_WORD_LENGTH, type QueryWord } from './query';
 import { toSearchedText } from './searched-text';
+import { isEnglishStopWord } from './stop-words';
 import { toWordTerm } from './terms';
 import { foldWord, splitCamelCase, splitWords } from './words';
 
@@ -83,7 +84,7 @@ export function listVocabulary(texts: readonly string[]): readonly string[] {
     for (const word of splitWords(toSearchedText(text))) counts.set(word, (counts.get(word) ?? 0) + 1);
   const words = [...counts].sort(([, a], [, b]) => b - a).flatMap(([word]) => [word, ...splitCamelCase(word)]);
   return [...new Set(words.map((word) => word.toLowerCase()))].filter(
-    (word) => word.length <= MAX_WORD_LENGTH && !isStopWord(word),
+    (word) => word.length <= MAX_WORD_LENGTH && !isEnglishStopWord(word),
   );
 }
 

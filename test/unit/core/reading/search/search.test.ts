@@ -320,3 +320,35 @@ describe('word search fast paths', () => {
     }
   });
 });
+
+describe('stop words', () => {
+  for (const [query, keywords] of [
+    ['Welche Datenbank haben wir?', 'Datenbank'],
+    ['was ist die Datenbank', 'Datenbank'],
+    ['Welche Rechte haben wir?', 'Rechte'],
+    ['Какая у нас очередь?', 'очередь'],
+    ['Яка у нас черга?', 'черга'],
+    ['qual a nossa fila?', 'fila'],
+    ['Quelle est notre licence ?', 'licence'],
+    ['¿Cuál de las colas?', 'colas'],
+    ['Quale CI abbiamo?', 'CI'],
+    ['Hoe doen wij backups?', 'backups'],
+    ['Jaki jest nasz broker?', 'broker'],
+    // These have the stop words of other languages.
+    ['mit license', 'mit license'],
+    ['ai review in ci', 'ai review ci'],
+    ['why does the war file die in bin', 'war file die bin'],
+    ['man page', 'man page'],
+    ['pour over coffee', 'pour coffee'],
+    ['DES MIT OS', 'DES MIT OS'],
+  ] as const)
+    it(`searches "${query}" for: ${keywords}`, () => {
+      const parsed = parseQuery(query);
+      assert.equal(parsed.keywords?.map(({ typed }) => typed).join(' '), keywords);
+      assert.deepEqual(parsed.terms, parseQuery(keywords).terms);
+    });
+
+  it('searches for them if the query has nothing else', () => {
+    assert.deepEqual(found([entry('Was haben wir davon')], 'haben wir'), ['Was haben wir davon']);
+  });
+});
