@@ -11,7 +11,7 @@ import { type Guide, type GuideView, toSearchableText } from '../../documents/gu
 import { type LineMap, toFileLine } from '../../documents/guides/line-map';
 import { containsPhrases } from './field-labels';
 import type { GuideCandidates } from './guide-candidates';
-import { findLandmarks, getFence, listHeadingLines } from './landmarks';
+import { createHeadingTest, findLandmarks, getFence, listHeadingLines } from './landmarks';
 import { type Query, toStemPrefix } from './query';
 import { getSearchLabels } from './rank';
 import { toSearchedText } from './searched-text';
@@ -89,8 +89,15 @@ function listProbes({ terms, phrases, keywords = [], words = [] }: Query, docume
   return [...phrases, ...probes, ...typos];
 }
 
-/** Selects the best part for each probe, and then the best of the others. A rarer probe weighs more. */
-function selectParts(parts: readonly Part[], probes: readonly RegExp[]): Part[] {
+/** Finds the part with the heading that the query is, and the next one, in case the heading ends its part. */
+function findNamedParts(parts: readonly Part[], { text }: Query): Part[] {
+  const isQuery = createHeadingTest(text);
+  const index = parts.findIndex((part) => listHeadingLines(`${part.fenceLine ?? ''}\n${part.text}`).some(isQuery));
+  return index === -1 ? [] : parts.slice(index, index + 2);
+}
+
+/** Selects the named parts, the best part for each probe, and then the best of the others. A rarer probe weighs more. */
+function selectParts(parts: readonly Part[], probes: readonly RegExp[], named: readonly Part[]): Part[] {
   const scores = new Map(parts.map((part) => [part, 0]));
   const texts = parts.map(({ text }) => toSearchedText(text));
   const matchesByProbe = probes.map((probe) => {
@@ -104,9 +111,8 @@ function selectParts(parts: readonly Part[], probes: readonly RegExp[]): Part[] 
   });
 
   const sortByScore = (list: readonly Part[]) => list.toSorted((a, b) => (scores.get(b) ?? 0) - (scores.get(a) ?? 0));
-  const selected = new Set(
-    matchesByProbe.map((matches) => sortByScore(matches)[0]).filter((part) => part !== undefined),
-  );
+  const bestParts = matchesByProbe.map((matches) => sortByScore(matches)[0]).filter((part) => part !== undefined);
+  const selected = new Set([...named, ...bestParts]);
 
   let length = [...selected].reduce((sum, { text }) => sum + text.length, 0);
   for (const part of sortByScore(parts)) {
@@ -165,7 +171,8 @@ function listRepeatedHeadings(headings: readonly string[], excerpt: string): str
 function abridgeGuide(guide: GuideView, query: Query): GuideView {
   if (guide.document.length <= MAX_WHOLE_LENGTH || guide.abridged !== undefined) return guide;
   const { parts, headings } = splitParts(guide.document);
-  const excerpt = joinParts(guide, parts, selectParts(parts, listProbes(query, guide.document)));
+  const selected = selectParts(parts, listProbes(query, guide.document), findNamedParts(parts, query));
+  const excerpt = joinParts(guide, parts, selected);
   const { content } = toSearchableText({ ...guide, ...excerpt });
   // A phrase may span two parts.
   if (!containsPhrases(`${content}\n${getSearchLabels(guide)}`, query.phrases)) return guide;

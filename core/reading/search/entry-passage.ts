@@ -20,7 +20,7 @@ import {
   MIN_ROWS,
   type Passage,
 } from './passage';
-import { countRows, fitToRows, type PassageLine } from './passage-lines';
+import { countRows, fitSentences, fitToRows, type PassageLine } from './passage-lines';
 import type { Hit, SearchableEntry } from './rank';
 import { listReplyLines } from './reply-excerpts';
 import type { Sentence } from './sentences';
@@ -71,7 +71,7 @@ function findTextExcerpts({ entry, match }: Hit<SearchableEntry>, position: numb
     parseEntryText(content).fields.some(
       ({ key, value }) => key === 'lesson' || (key === 'decision' && !value.startsWith(title)),
     );
-  const summary = hasConclusion ? extractSummary(content) : '';
+  const summary = hasConclusion ? extractSummary(content, fitSentences) : '';
   if (summary !== '' && position >= DETAILED_RESULTS) return { summary, prefix };
 
   const body = toProse(removeQuestions(content)).slice(title.length).replace(/^\n\n/, '');

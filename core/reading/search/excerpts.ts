@@ -74,31 +74,30 @@ function cutAtLength(text: string, maxLength: number): string {
   return text.length <= maxLength ? line : line.replace(/[.,;:]? \S{0,30}…$/, '…');
 }
 
-const toSummaryLine = (text: string, getDocument: () => string, maxLength: number): string =>
-  cutAtLength(nameOptions(text, getDocument), maxLength);
+type Shortener = (text: string, maxLength: number) => string;
 
-function readOpening(title: string, body: string): string {
+function readOpening(title: string, body: string, shorten: Shortener): string {
   const opening = findOpening(body) ?? '';
-  return normalizeFieldName(opening) === normalizeFieldName(title) ? '' : cutAtLength(opening, MAX_OPENING_CHARS);
+  return normalizeFieldName(opening) === normalizeFieldName(title) ? '' : shorten(opening, MAX_OPENING_CHARS);
 }
 
 /** Sums a document up by its decision or summary section, or else by its first paragraph. */
-const summarizeDocument = (title: string, body: string): string =>
-  readStatedSummary(title, splitRecord(`# Title\n${body}`)) || readOpening(title, body);
+const summarizeDocument = (title: string, body: string, shorten: Shortener): string =>
+  readStatedSummary(title, splitRecord(`# Title\n${body}`)) || readOpening(title, body, shorten);
 
 /** Unless a record has a decision or summary section, its stored summary is a guess, or comes from its front matter. */
-function summarizeRecord({ title, summary, document }: RecordContent): string {
+function summarizeRecord({ title, summary, document }: RecordContent, shorten: Shortener): string {
   if (document.trim() === '') return summary;
   const { frontMatter, body } = splitDocument(document);
   const text = addFieldHeadings(body);
   const record = splitRecord(`# Title\n${text}`);
-  if (!hasStatedSummary(record)) return readOpening(title, text);
+  if (!hasStatedSummary(record)) return readOpening(title, text, shorten);
   const stated = frontMatter === '' ? summary : readStatedSummary(title, record);
   if (stated !== '') return stated;
 
   // The decision only repeats the title, so give the reason, however short it is.
   const context = record.parts.find(({ name }) => classifyFieldName(name) === 'context')?.text ?? '';
-  return readOpening(title, text) || cutAtLength(toPlainText(selectLead(context)), MAX_OPENING_CHARS);
+  return readOpening(title, text, shorten) || shorten(toPlainText(selectLead(context)), MAX_OPENING_CHARS);
 }
 
 function removeFrontMatter(content: string): string {
@@ -108,10 +107,12 @@ function removeFrontMatter(content: string): string {
 }
 
 /** Returns a one-line summary that doesn't repeat the entry's title. */
-export function extractSummary(content: string): string {
+export function extractSummary(content: string, shorten: Shortener = cutAtLength): string {
+  const toSummaryLine = (text: string, getDocument: () => string, maxLength: number): string =>
+    shorten(nameOptions(text, getDocument), maxLength);
   const record = parseRecordContent(content);
   if (record !== undefined)
-    return toSummaryLine(toPlainText(summarizeRecord(record)), () => record.document, MAX_SUMMARY_CHARS);
+    return toSummaryLine(toPlainText(summarizeRecord(record, shorten)), () => record.document, MAX_SUMMARY_CHARS);
 
   const { raw, fields } = parseEntryText(removeFrontMatter(content.slice(0, MAX_CONVERTED_CHARS)));
   const title = getTitle(raw);
@@ -136,7 +137,7 @@ export function extractSummary(content: string): string {
   const contexts = listValues('context');
   const isDocument = HEADING.test(body) || (contexts.length === 0 && body.length > MAX_SUMMARY_CHARS);
   if (isDocument || (contexts.length === 0 && startsWithLabel(body))) {
-    const summary = toPlainText(summarizeDocument(title, body));
+    const summary = toPlainText(summarizeDocument(title, body, shorten));
     if (isDocument || summary !== '') return toSummaryLine(summary, () => raw, MAX_SUMMARY_CHARS);
   }
 
@@ -153,5 +154,5 @@ export function extractSummary(content: string): string {
 /** Returns a record with its summary in place of its document, for a preview. */
 export function toSummaryContent(content: string): string | undefined {
   const record = parseRecordContent(content);
-  return record && replaceDocument(content, summarizeRecord(record));
+  return record && replaceDocument(content, summarizeRecord(record, cutAtLength));
 }

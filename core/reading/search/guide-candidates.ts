@@ -27,10 +27,12 @@ export type GuideName = Pick<GuideView, 'project' | 'path' | 'title'>;
 /** A shorter title doesn't name a guide. Many pages are called "Authentication", and they would bury the answer. */
 const MIN_TITLE_WORDS = 3;
 
+export const isLongEnoughToName = (titleKey: string): boolean => titleKey.split(' ').length >= MIN_TITLE_WORDS;
+
 /** Whether a query is a guide's path, or its title if that is long enough to be a name. */
 export function namesGuide({ text = '', titleKey = '' }: Query, { project, path, title }: GuideName): boolean {
   if (text === `${project}/${path}` || (text === path && path.includes('/'))) return true;
-  return titleKey.split(' ').length >= MIN_TITLE_WORDS && toTitleKey(title) === titleKey;
+  return isLongEnoughToName(titleKey) && toTitleKey(title) === titleKey;
 }
 
 /** A list of guides that are read only on demand. A guide's position is its index in that list. */

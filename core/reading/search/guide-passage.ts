@@ -2,8 +2,8 @@
 
 import type { GuideView } from '../../documents/guides/guide';
 import { toDocumentLine, toFileLine } from '../../documents/guides/line-map';
-import { measureCoverage } from './heading-fit';
-import { type PartSearch, readBestPart, readPartAt } from './page-parts';
+import { measureCoverage, measureShare } from './heading-fit';
+import { type PartSearch, readBestPart, readNamedSection, readPartAt } from './page-parts';
 import {
   buildPassage,
   findBestMatch,
@@ -21,7 +21,7 @@ export interface GuidePassage extends Passage {
   readonly documentLine: number;
 }
 
-/** If a title has more than this share of the query's weight, it counts as a heading of the page's first section. */
+/** If a title and the query each have more than this share of the other, the title heads the page's first section. */
 const MIN_TITLE_COVERAGE = 0.5;
 /** Lists of links have the right words but no answer, so their matches are discounted. */
 const SECTION_FACTORS: SectionFactors = [[/^(?:links|references|related|see also|(?:table of )?contents)$/i, 0.3]];
@@ -30,7 +30,8 @@ const SECTION_FACTORS: SectionFactors = [[/^(?:links|references|related|see also
 export function findGuidePassage({ entry, match, via }: Hit<GuideView>, position: number): GuidePassage {
   const { document, lineMap } = entry;
   // If the title is the question, the page starts with the answer, and later sections only repeat its words.
-  const title = measureCoverage(match, entry.title) > MIN_TITLE_COVERAGE ? entry.title : '';
+  const titleFit = Math.min(measureCoverage(match, entry.title), measureShare(match, entry.title));
+  const title = titleFit > MIN_TITLE_COVERAGE ? entry.title : '';
   const search: PartSearch = {
     match,
     isGuide: true,
@@ -49,7 +50,7 @@ export function findGuidePassage({ entry, match, via }: Hit<GuideView>, position
   const similarLine = via === 'meaning' ? entry.similar?.line : undefined;
   const similarPart =
     similarLine === undefined ? undefined : readPartAt(document, toDocumentLine(lineMap, similarLine), search);
-  const part = similarPart ?? readBestPart(document, search);
+  const part = similarPart ?? readNamedSection(document, search) ?? readBestPart(document, search);
 
   // Show the sentences that match the query, or else the part's first sentence.
   const { sentences = [], matching = [] } = part ?? {};

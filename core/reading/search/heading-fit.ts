@@ -5,9 +5,10 @@
 
 import { getTitle } from '../../model/entry/entry';
 import { toProse } from '../../model/fields/record-content';
+import { isLongEnoughToName } from './guide-candidates';
 import { isGuideHit, type MixedHit, type SearchResult, toResults } from './guide-hits';
-import { listHeadingLines, skimText } from './landmarks';
-import { extractQueryTerms } from './query';
+import { createHeadingTest, listHeadingLines, skimText } from './landmarks';
+import { extractQueryTerms, toTitleKey } from './query';
 import { comesLast, type Match, type Searchable } from './rank';
 
 /** How many of the best hits are ranked again. */
@@ -37,16 +38,19 @@ export function measureCoverage({ weights, unknownTerms, findTerms }: Match, tex
   return Math.min(1, weight / weigh([...weights.keys()].filter((term) => unknownTerms?.has(term) !== true)));
 }
 
+/** Returns the share of a heading's terms that the query has. */
+export function measureShare({ weights }: Match, heading: string): number {
+  const terms = extractQueryTerms(heading).filter(isWord);
+  return terms.length === 0 ? 0 : terms.filter((term) => weights.has(term)).length / terms.length;
+}
+
 /** A heading's fit is its coverage of the query, times the share of its terms that the query has. */
 function findBestFit(match: Match): number {
-  const { content, weights } = match;
   let bestFit = 0;
-  for (const markdown of listHeadings(content)) {
+  for (const markdown of listHeadings(match.content)) {
     if (measureCoverage(match, markdown) === 0) continue;
     const heading = skimText(markdown);
-    const terms = extractQueryTerms(heading).filter(isWord);
-    const headingShare = terms.filter((term) => weights.has(term)).length / terms.length;
-    const fit = measureCoverage(match, heading) * headingShare;
+    const fit = measureCoverage(match, heading) * measureShare(match, heading);
     if (fit > bestFit) bestFit = fit;
   }
   return bestFit;
@@ -70,6 +74,26 @@ function compareHits<E extends Searchable>(a: ScoredHit<E>, b: ScoredHit<E>): nu
 }
 
 /**
+ * Moves up the only guide that has the query as a heading. A short heading names less than a long one, so it passes
+ * neither an entry nor a page whose title has the query.
+ */
+function raiseNamedSection<E extends Searchable>(ranked: readonly ScoredHit<E>[]): readonly ScoredHit<E>[] {
+  const queryText = ranked[0]?.hit.match.queryText ?? '';
+  const isQuery = createHeadingTest(queryText);
+  const [named, rival] = ranked.filter(
+    ({ hit }) => isGuideHit(hit) && !comesLast(hit.entry) && listHeadings(hit.match.content).some(isQuery),
+  );
+  if (named === undefined || rival !== undefined) return ranked;
+
+  const isLong = isLongEnoughToName(toTitleKey(queryText));
+  const canPass = ({ hit }: ScoredHit<E>): boolean =>
+    hit.isNamed !== true && (isLong || (isGuideHit(hit) && measureCoverage(hit.match, hit.entry.title) < 1));
+  const index = ranked.indexOf(named);
+  const place = ranked.slice(0, index).findLastIndex((other) => !canPass(other)) + 1;
+  return ranked.toSpliced(index, 1).toSpliced(place, 0, { hit: named.hit, score: ranked[place]?.score ?? named.score });
+}
+
+/**
  * Ranks the best hits again, by how well their headings fit the query. Only guides move. Entries keep their order among
  * themselves, because they rank well already.
  */
@@ -80,7 +104,7 @@ export function rankByHeadings<E extends Searchable>(hits: readonly MixedHit<E>[
 
   const entryHits = best.filter((hit) => !isGuideHit(hit));
   const ranked: ScoredHit<E>[] = [];
-  for (const { hit, score } of best.map(scoreByHeadings).sort(compareHits)) {
+  for (const { hit, score } of raiseNamedSection(best.map(scoreByHeadings).sort(compareHits))) {
     // The place and score that an entry has earned go to the next entry in the original order.
     if (isGuideHit(hit)) ranked.push({ hit, score });
     else ranked.push({ hit: entryHits.shift() ?? hit, score });

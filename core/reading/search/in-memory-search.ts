@@ -256,7 +256,7 @@ class Search<E extends Searchable> {
     const ranked = rankCandidates(placedCandidates, (entryIndex) => this.loadVisibleEntry(entryIndex), limit);
 
     const scale = Math.min(1, (hits.at(-1)?.score ?? Infinity) / (ranked[0]?.score ?? 1));
-    const { terms, phrases, keywords = [], isSynonymList } = this.query;
+    const { text: queryText, terms, phrases, keywords = [], isSynonymList } = this.query;
     const weights = new Map(terms.map((term, index) => [term, typed.termWeights[index] ?? 0]));
     for (const [index, group] of alternativeScores.termGroups.entries())
       for (const term of group) weights.set(term, alternativeScores.termWeights[index] ?? 0);
@@ -277,7 +277,16 @@ class Search<E extends Searchable> {
         terms: terms.filter((_, index) => entryIndexSets[index]?.has(entryIndex)),
         ...(corrections.length === 0 ? {} : { corrections, ...origin }),
         ...(this.scoreName(entry) > 0 && { isNamed: true }),
-        match: { content: entry.content, keywords, isSynonymList, phrases, weights, unknownTerms, findTerms },
+        match: {
+          content: entry.content,
+          queryText,
+          keywords,
+          isSynonymList,
+          phrases,
+          weights,
+          unknownTerms,
+          findTerms,
+        },
       });
     }
   }

@@ -4,6 +4,7 @@
  */
 
 import { splitFence } from '../../base/code-fence';
+import { toLetters } from '../../documents/guides/line-map';
 import { decodeEntities } from '../../model/entry/text-symbols';
 
 /** Matches a line that starts with `## `, opens or closes a code block, or underlines a heading with `===` or `---`. */
@@ -67,6 +68,7 @@ export const listHeadingLines = (document: string): string[] =>
 const IMAGE_LABEL = /!\[[^[\]]*\](?=[([])/;
 /** `](setup.md)` */
 const LINK_ADDRESS = /\]\([^()]*\)/;
+const LINK_ADDRESSES = new RegExp(LINK_ADDRESS, 'g');
 const HTML_TAG = /<\/?[a-z]\w*(?:\s[\w-]+=[^<>]*)?\/?>/;
 /** A site generator's tag, such as `{#anchor}` or `{% include note %}` */
 const SITE_TAG = /\{[#:%{][^{}]*\}/;
@@ -78,6 +80,26 @@ const ADDRESS_OR_TAG = new RegExp(
 /** Roughly removes what a page doesn't show as words. */
 export const skimText = (markdown: string): string =>
   decodeEntities(markdown.replaceAll(ADDRESS_OR_TAG, '').replaceAll(/[*`[]/g, ''));
+
+/** Drops spaces and punctuation, but keeps `C#` and `C++` apart from `C`. */
+const toHeadingKey = (text: string): string =>
+  toLetters(
+    text
+      .normalize('NFC')
+      .toLowerCase()
+      .replaceAll(/(?<=[a-z+])[#+]/g, 'x'),
+  );
+
+/** Creates a test for the headings that are the query, whatever their case, markup and punctuation. */
+export function createHeadingTest(queryText = ''): (markdown: string) => boolean {
+  const key = toHeadingKey(queryText);
+  // Skimming takes the `<id>` in a code span for a tag, so the source is compared too.
+  return (markdown) =>
+    key !== '' &&
+    [skimText(markdown), decodeEntities(markdown.replaceAll(LINK_ADDRESSES, ''))].some(
+      (text) => toHeadingKey(text) === key,
+    );
+}
 
 const BADGE_START = '[![';
 /** `[Setup](#setup)` */

@@ -10,7 +10,7 @@ import { toLetters } from '../../documents/guides/line-map';
 import { splitSentences } from '../../model/fields/plain';
 import { dedent } from '../lexer/base/body';
 import { scanPage } from '../lexer/lex-page';
-import { isDiagram, isNavigation, skimText } from './landmarks';
+import { createHeadingTest, isDiagram, isNavigation, listHeadingLines, skimText } from './landmarks';
 import { PHRASE_WEIGHT, weighTerms } from './passage';
 import type { Match } from './rank';
 import { readSentences, type Sentence } from './sentences';
@@ -143,10 +143,11 @@ class PartReader {
         .map(([, blockText]) => blockText)
         .join('\n');
       const phraseCount = phrases.filter((phrase) => phrase.test(text)).length;
-      weights.set(
-        part,
-        weigh([...headingTerms, ...findTerms(text)]) + weigh(headingTerms) + PHRASE_WEIGHT * phraseCount,
-      );
+      const textTerms = findTerms(text);
+      // Every part inherits the words of the page's title, so those that have such a word themselves must stand out.
+      const ownWeight = weigh(part.headings.slice(-1).flatMap(getHeadingTerms)) / 4 + weigh(textTerms) / 8;
+      const termWeight = weigh([...headingTerms, ...textTerms]) + weigh(headingTerms) + ownWeight;
+      weights.set(part, termWeight + PHRASE_WEIGHT * phraseCount);
     }
 
     // The sections of a record differ too much in what they are worth to choose among them by words alone.
@@ -178,7 +179,17 @@ class PartReader {
     };
   }
 
-  private getHeading({ textStart, textEnd }: HeadingBlock): string {
+  /** Reads the start of the section below a heading. Without a sentence there, the heading is all there is to show. */
+  readSection(heading: HeadingBlock): ReadPart {
+    for (const part of this.parts.filter(({ headings }) => headings.includes(heading)).slice(0, MAX_OPENING_PARTS)) {
+      const read = this.read(part);
+      if (read.sentences.length > 0) return { ...read, matching: read.sentences.slice(0, 1) };
+    }
+    const sentences = readSentences(this.getHeading(heading), { context: this.document });
+    return { sentences, matching: sentences, findLine: () => getLineNumberAt(this.document, heading.start) };
+  }
+
+  getHeading({ textStart, textEnd }: HeadingBlock): string {
     return this.document.slice(textStart, Math.min(textEnd, textStart + MAX_HEADING_LENGTH)).replaceAll('\n', ' ');
   }
 
@@ -303,6 +314,17 @@ export function readBestPart(document: string, search: PartSearch): ReadPart | u
     if (read.matching.length > 0 || read.sentences.some((sentence) => search.isOpening?.(sentence))) return read;
   }
   return undefined;
+}
+
+/** Reads the first section whose heading is the query, if there is one. */
+export function readNamedSection(document: string, search: PartSearch): ReadPart | undefined {
+  const isQuery = createHeadingTest(search.match.queryText);
+  // Skimming spares most pages the exact scan.
+  if (!listHeadingLines(document).some(isQuery)) return undefined;
+  const reader = new PartReader(document, search);
+  const headings = new Set(reader.parts.flatMap((part) => part.headings));
+  const heading = [...headings].find((candidate) => isQuery(reader.getHeading(candidate)));
+  return heading && reader.readSection(heading);
 }
 
 /** Reads the first part that starts on or below a line of the document, whatever words it has. */

@@ -6,6 +6,7 @@
 
 import { getAt } from '../../base/get-at';
 import { escapeLine, toSingleLine } from '../../model/entry/untrusted-text';
+import { splitSentences } from '../../model/fields/plain';
 import { type Sentence, toLabel } from './sentences';
 import { GAP, markGaps, type TableCompleter } from './table-rows';
 
@@ -23,11 +24,27 @@ export const countRows = ({ length }: string): number => Math.ceil(length / ROW_
 
 const sumRows = (lines: readonly PassageLine[]): number => lines.reduce((sum, { text }) => sum + countRows(text), 0);
 
-/** Shortens one line of text to a number of rows, at the end of a word. */
-export function fitToRows(text: string, rows: number): string {
-  const line = toSingleLine(text, rows * ROW_LENGTH);
-  return line.length < rows * ROW_LENGTH ? line : line.replace(/ \S{0,30}…$/, ' …');
+/** A longer text without a stop is data rather than a sentence. */
+const MAX_SENTENCE_LENGTH = 500;
+
+/** Shortens one line of text to the sentences that fit. The first stays whole, because its end may reverse its start. */
+export function fitSentences(text: string, maxLength: number): string {
+  const cutLength = Math.max(maxLength, MAX_SENTENCE_LENGTH);
+  const line = toSingleLine(text, cutLength);
+  if (line.length < maxLength) return line;
+
+  const [first = '', ...others] = splitSentences(line);
+  if (first.length >= cutLength) return first.replace(/ \S{0,30}…$/, ' …');
+  let end = first.length;
+  for (const sentence of others) {
+    const sentenceEnd = line.indexOf(sentence, end) + sentence.length;
+    if (sentenceEnd > maxLength || sentence.endsWith('…')) break;
+    end = sentenceEnd;
+  }
+  return line.slice(0, end);
 }
+
+export const fitToRows = (text: string, rows: number): string => fitSentences(text, rows * ROW_LENGTH);
 
 interface Range {
   readonly start: number;

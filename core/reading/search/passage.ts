@@ -6,9 +6,11 @@
 import { getTitle } from '../../model/entry/entry';
 import { toSingleLine } from '../../model/entry/untrusted-text';
 import { renderLabel } from '../../model/fields/labels';
-import { type PassageLine, widenPassage } from './passage-lines';
+import { measureShare } from './heading-fit';
+import { fitSentences, type PassageLine, widenPassage } from './passage-lines';
+import { toTitleKey } from './query';
 import type { Match } from './rank';
-import { type Sentence, toLabel } from './sentences';
+import { CELL_SEPARATOR, type Sentence, toLabel } from './sentences';
 import { markGaps, TableCompleter } from './table-rows';
 
 /** How many rows of a terminal the text of each result gets. With their titles, the first five fit on a screen. */
@@ -21,6 +23,7 @@ const MATCH_LENGTHS = [560, 320, 320];
 const SOURCE_ROW_LENGTH = 100;
 const MIN_MATCH_LENGTH = 200;
 const MAX_HEADING_LENGTH = 80;
+const MAX_TITLE_LENGTH = 400;
 
 /** A word that the title has is all over the text, so the query's other words say more about where the answer is. */
 const TITLE_TERM_FACTOR = 0.5;
@@ -101,6 +104,23 @@ function trimAfterLastNewTerm(
 }
 
 /**
+ * Lists the headings that a section starts with, and doesn't inherit. The page's title is inherited by all, so it is
+ * no reason to prefer the first section.
+ */
+function listOwnHeadings(
+  { headings }: Sentence,
+  previous: Sentence | undefined,
+  { content }: Match,
+): readonly string[] {
+  if (previous === undefined)
+    return toTitleKey(headings[0] ?? '') === toTitleKey(getTitle(content).slice(0, MAX_TITLE_LENGTH))
+      ? headings.slice(1)
+      : headings;
+  const firstOwn = headings.findIndex((name, level) => name !== previous.headings[level]);
+  return headings.slice(firstOwn);
+}
+
+/**
  * Returns the sentences that match best, up to the last one that adds a word of the query. A passage may start at any
  * sentence that matches, and at the start of any section.
  * @param options `title` is the page's title, which counts as a heading of the first section
@@ -115,6 +135,20 @@ export function findBestMatch(
   const termsBySentence = new Map(sentences.map((sentence) => [sentence, findTerms(sentence.text)]));
   const getTerms = (sentence: Sentence): readonly string[] => termsBySentence.get(sentence) ?? [];
   const weigh = weighTerms(match);
+  // A standard heading such as "Context" says nothing about the topic. `findTerms` skips those if they are written as
+  // labels at the start of a line.
+  const findHeadingTerms = (names: readonly string[]): readonly string[] =>
+    findTerms(names.map((name) => `\n${renderLabel(name)}`).join(''));
+
+  /**
+   * A section that is named after the subject says more than a line that mentions it, and that line says more than an
+   * inherited heading. Of two such sections, the one whose heading has fewer other words wins.
+   */
+  const weighHeadings = (allTerms: readonly string[], ownHeadings: readonly string[]): number => {
+    const ownWeight = weigh(findHeadingTerms(ownHeadings));
+    const share = ownWeight === 0 ? 0 : Math.max(...ownHeadings.map((name) => measureShare(match, name)));
+    return (weigh(allTerms) + ownWeight * (1 + share / 2)) / 6;
+  };
 
   let best = { sentences: [] as readonly Sentence[], score: 0 };
   let headingTerms: readonly string[] = [];
@@ -124,16 +158,14 @@ export function findBestMatch(
     const startsSection = first.headings !== sentences[start - 1]?.headings;
     if (firstSentenceWeight === 0 && !startsSection) continue;
 
-    // A standard heading such as "Context" says nothing about the topic. `findTerms` skips those if they are written as
-    // labels at the start of a line.
-    if (startsSection) headingTerms = findTerms(first.headings.map((name) => `\n${renderLabel(name)}`).join(''));
-    if (start === 0) headingTerms = [...headingTerms, ...findTerms(title)];
+    const titles = start === 0 && title !== '' ? [title] : [];
+    if (startsSection) headingTerms = findHeadingTerms([...titles, ...first.headings]);
+    const ownHeadings = startsSection ? [...titles, ...listOwnHeadings(first, sentences[start - 1], match)] : [];
 
     const taken = takeSentences(sentences, start, maxLength);
     const weight = weigh([...headingTerms, ...taken.flatMap(getTerms)]);
-    // The start of a passage earns a bonus. A section that is named after the subject says more than a line that
-    // mentions it, so its headings earn more.
-    const bonus = Math.max(firstSentenceWeight / 4, startsSection ? weigh(headingTerms) / 3 : 0);
+    // The start of a passage earns a bonus.
+    const bonus = Math.max(firstSentenceWeight / 4, startsSection ? weighHeadings(headingTerms, ownHeadings) : 0);
     const score = (weight + bonus) * findSectionFactor(first, sectionFactors) * (first.isCode ? CODE_FACTOR : 1);
     if (score > best.score) best = { sentences: taken, score };
   }
@@ -161,7 +193,7 @@ function formatBrief(sentences: readonly Sentence[], maxLength: number): string 
   const isDangling = sentences.length > 1 && sentences.at(-1)?.text.endsWith(':') === true;
   const text = joinLines(isDangling ? sentences.slice(0, -1) : sentences);
   // Each sentence may have gained a semicolon, which must not cause a cut.
-  return (heading === '' ? '' : `${heading}: `) + toSingleLine(text, maxLength + sentences.length);
+  return (heading === '' ? '' : `${heading}: `) + fitSentences(text, maxLength + sentences.length);
 }
 
 /** Adds the code that follows the sentences, if it fits. In a guide, that command is often the answer. */
@@ -197,14 +229,14 @@ export function buildPassage(
   };
 }
 
-const LIST_ITEM_OR_ROW = /^(?:[- ]|\d+\. )| \| /;
+const LIST_ITEM = /^(?:[- ]|\d+\. )/;
 
 /** Lists a passage's lines with its heading at their start. */
 export function listPassageLines({ headings, lines }: Passage): readonly PassageLine[] {
   const heading = headings.join(' › ');
   const [first, ...others] = lines;
   if (heading === '' || first === undefined) return lines;
-  const startsWithProse = !first.isCode && !LIST_ITEM_OR_ROW.test(first.text);
+  const startsWithProse = !first.isCode && !LIST_ITEM.test(first.text) && !first.text.includes(CELL_SEPARATOR);
   if (!startsWithProse) return [{ text: toLabel(heading), isCode: false }, ...lines];
   return [{ text: `${toLabel(heading)} ${first.text}`, isCode: false }, ...others];
 }

@@ -75,6 +75,8 @@ export interface Match {
   readonly isDraft?: boolean | undefined;
   /** The reply that matched, if it has a term that the text lacks. */
   readonly reply?: Note | undefined;
+  /** The whole query, which may be a heading. */
+  readonly queryText?: string | undefined;
   readonly keywords: readonly Keyword[];
   readonly isSynonymList?: boolean | undefined;
   readonly phrases: readonly RegExp[];

@@ -50,6 +50,11 @@ const LABEL = new RegExp(
   String.raw`^(?:${buildLabelPattern('([^*\\n]{1,120}?)')}|\*\*([^*\n]{1,120})\*\*[ \t]*(?=\n|$))`,
 );
 
+const FENCE = /^[ \t]*(?:```[^`]*|~~~.*)$/;
+/** Captures consecutive rows of a table, or a fenced block, which ends with the text if it isn't closed. */
+const STRAY_BLOCK =
+  /((?:^[ \t]*\|[^|\n]*\|.*\n?)+|^[ \t]*(?:```[^`\n]*|~~~.*)\n[^]*?(?:^[ \t]*(?:```+|~~~+)$|(?![^])))/m;
+
 const RELATION = String.raw`\b(?:super[sc]ede|replace|amend|extend|deprecate|obsolete|clarifie|revert)(?:s|e?d by)\b`;
 const ENDS_WITH_RELATION = new RegExp(`${RELATION}:?$`, 'i');
 const endsWithRelation = (sentence?: Sentence): boolean => ENDS_WITH_RELATION.test(sentence?.text ?? '');
@@ -80,9 +85,16 @@ function splitAtLabels(tokens: readonly Token[]): Token[][] {
   return parts;
 }
 
-const joinCells = (cells: readonly (readonly Token[])[]): string => cells.map(toReadableLine).join(' | ');
+export const CELL_SEPARATOR = ' · ';
 
-const hasWords = (text: string): boolean => /[^\s|:{}[\](),\\-]/.test(text);
+/** An empty cell gets a dash if others follow, so that those stay under their headers. */
+function joinCells(cells: readonly (readonly Token[])[]): string {
+  const texts = cells.map((cell) => toReadableLine(cell).trim());
+  const filled = texts.slice(0, texts.findLastIndex((text) => text !== '') + 1);
+  return filled.map((text) => text || '-').join(CELL_SEPARATOR);
+}
+
+const hasWords = (text: string): boolean => /[^\s|·:{}[\](),\\-]/.test(text);
 
 const splitCode = (code: string): string[] =>
   code
@@ -90,6 +102,8 @@ const splitCode = (code: string): string[] =>
     .split('\n')
     .map((line) => line.trimEnd())
     .filter((line) => line !== '');
+
+const dropFences = (lines: readonly string[]): string[] => lines.filter((line) => !FENCE.test(line));
 
 /** Makes a title introduce the text that follows it. */
 export const toLabel = (title: string): string => (/[?!]$/.test(title) ? title : `${title.replace(/[.:]$/, '')}:`);
@@ -157,7 +171,9 @@ class SentenceReader {
   private readCode(code: Tokens.Code): void {
     if (isDiagram(code.lang ?? '', code.text)) return;
     this.finish();
-    this.add(splitCode(code.text), code, 'code');
+    // A fenced block that is indented too far becomes indented code, with its fences as lines.
+    const lines = splitCode(code.text);
+    this.add(code.codeBlockStyle === 'indented' ? dropFences(lines) : lines, code, 'code');
   }
 
   private readTable(table: Tokens.Table): void {
@@ -172,15 +188,29 @@ class SentenceReader {
   private readParagraph(paragraph: AnyToken, nesting: number): void {
     const { text = '', tokens = [] } = paragraph;
     if (this.isGuide && !this.isInSteps && isNavigation(text)) return;
-    if (/^\|.*\|/.test(text)) {
-      // The excerpt of a long page may start below a table's header.
-      const rows = text.split('\n').map((row) => joinCells(splitTableRow(row, true).map(lexLine)));
-      this.finish();
-      this.add(rows.filter(hasWords), paragraph, 'rows');
-      return;
-    }
+    // A paragraph that was made from HTML has only tokens.
+    const source = text || tokens.map(({ raw }) => raw).join('');
+    if (STRAY_BLOCK.test(source)) return this.readStrayBlocks(source);
     for (const part of splitAtLabels(tokens))
       this.addProse(nesting === 0 && !this.isGuide ? this.readLabel(part) : part, paragraph);
+  }
+
+  /**
+   * Reads a paragraph that has rows or a fence. Markdown takes them for text if they lack a header, as in the excerpt of
+   * a long page, or if they follow an HTML tag without a blank line.
+   */
+  private readStrayBlocks(text: string): void {
+    for (const [index, piece] of text.split(STRAY_BLOCK).entries()) {
+      if (index % 2 === 0) {
+        if (piece.trim() !== '') this.addProse(lexLine(piece.trim()), {});
+        continue;
+      }
+      this.finish();
+      if (piece.trimStart().startsWith('|')) {
+        const rows = piece.split('\n').map((row) => joinCells(splitTableRow(row.trim(), true).map(lexLine)));
+        this.add(rows.filter(hasWords), {}, 'rows');
+      } else this.add(dropFences(splitCode(piece)), {}, 'code');
+    }
   }
 
   /**

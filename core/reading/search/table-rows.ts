@@ -1,17 +1,17 @@
 /**
  * Chooses the rows to show when a search result's passage has only a part of a table. For the query `timeout`, it adds
- * the row `timeout | 30s` even if that is far below the match. It shows `…` where rows are left out.
+ * the row `timeout · 30s` even if that is far below the match. It shows `…` where rows are left out.
  */
 
 import type { Match } from './rank';
-import type { Sentence } from './sentences';
+import { CELL_SEPARATOR, type Sentence } from './sentences';
 
 /** What a passage shows in place of the rows, code or prose that it leaves out. */
 export const GAP = '…';
 /** A passage gets this many rows even if they don't fit. */
 const MAX_NAMED_ROWS = 4;
 
-const isGap = (sentence?: Sentence): boolean => sentence?.text.replaceAll(/[ |]/g, '') === GAP;
+const isGap = (sentence?: Sentence): boolean => sentence?.text === GAP;
 
 /** Inserts a {@link GAP} wherever the shown sentences leave out rows of a table. */
 export function markGaps(shown: readonly Sentence[], sentences: readonly Sentence[]): Sentence[] {
@@ -75,7 +75,7 @@ export class TableCompleter {
       .map((row) => ({
         row,
         terms: new Set(findTerms(row.text)),
-        names: findTerms(row.text.split(' | ', 1)[0] ?? ''),
+        names: findTerms(row.text.split(CELL_SEPARATOR, 1)[0] ?? ''),
       }));
 
     const weigh = (terms: Iterable<string>): number =>

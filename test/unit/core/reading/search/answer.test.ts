@@ -19,6 +19,12 @@ describe('the order of an answer', () => {
         assert.deepEqual(listIds(question, [often, toGuide('about.md', text)]), ['about', 'erasure'], question);
     });
 
+  it('puts the only page with the query as a heading first, unless another page is named after it', () => {
+    const long = toGuide('long.md', `# Operations\n\n${FILLER.repeat(20)}\n\n## Backup\n\nCopy it.`);
+    assert.equal(listIds('backup', [often, long])[0], 'long');
+    assert.equal(listIds('backup', [toGuide('named.md', '# Backup plan\n\nA backup.'), long])[0], 'named');
+  });
+
   it("doesn't take a comment in code for a heading", () => {
     const script = toGuide('script.md', `# Operations\n\n\`\`\`\n# Hub backup\n\`\`\`\n\nA hub backup. ${FILLER}`);
     assert.equal(listIds('backup the hub', [often, script])[0], 'erasure');

@@ -104,8 +104,8 @@ describe('the text of a search result', () => {
     ['## Decision\n\n**Not chosen**\n\n**Pros:** Redis is fast.', 'Decision › Not chosen › Pros: Redis is fast.'],
     ['## Decision\n\nWe rejected:\n\n- Files\n- Use Redis.', 'Decision › We rejected: Use Redis.'],
     ['- Turned down\n  - Use Redis.', 'Turned down: Use Redis.'],
-    ['## Options\n\n| Name | Cost |\n|---|---|\n| Redis | high |', 'Options: Redis | high'],
-    ['## Options\n\nName | Cost\n:--- | ---\nRedis | high', 'Options: Redis | high'],
+    ['## Options\n\n| Name | Cost |\n|---|---|\n| Redis | high |', 'Options: Redis · high'],
+    ['## Options\n\nName | Cost\n:--- | ---\nRedis | high', 'Options: Redis · high'],
     ['* Supersedes: Sessions in Redis\n* Deciders: ops\n\n## Context\n\nRedis is full.', 'Context: Redis is full.'],
     ['## Options\n\n```sh\n# Decision\n```\n\nUse Redis.', 'Options: Use Redis.'],
   ] as const) {
@@ -113,6 +113,12 @@ describe('the text of a search result', () => {
       assert.deepEqual(describeDocument(document), [summary, passage]);
     });
   }
+
+  it('ends a long decision with a whole sentence', () => {
+    const decision = 'We keep each of the sessions in a table of its own. '.repeat(12).trim();
+    const hits = search('sessions', [record('a', { summary: decision, document: `## Decision\n\n${decision}` })]);
+    assert.match(hits.map(summarizeHit).join(), /own\.$/);
+  });
 
   it('says nothing twice, and gives later results only the decision', () => {
     assert.deepEqual(describeDocument(`## Decision\n\n${summary}`), [summary]);

@@ -41,7 +41,18 @@ describe("a guide's passage", () => {
       '1. Open the\n   gallery.\n   * Any\n1. Run:\n\n   ```\n   go\n   ```',
       '1. Open the gallery.\n  - Any\n2. Run:\n  go',
     ],
-    ['keeps tables', '| Name | Size |\n|---|---|\n| `a\\|b` | |\n| Gallery | 2 |', 'Name | Size\na|b |\nGallery | 2'],
+    ['keeps tables', '| Name | Size |\n|---|---|\n| `a\\|b` | |\n| Gallery | 2 |', 'Name · Size\na|b\nGallery · 2'],
+    [
+      'has no pipes from rows without a header',
+      'Sizes:\n| Gallery | 2 |\n| Shop | | 3 |',
+      'Sizes:\nGallery · 2\nShop · - · 3',
+    ],
+    [
+      'has no fence or pipes from Markdown that follows a tag',
+      '<div>\nThe gallery:\n```sh\ngo\n```\n| a | b |\n|---|---|\n| 1 | 2 |\n</div>',
+      'The gallery:\ngo\na · b\n1 · 2',
+    ],
+    ['has no fence that is indented too far', 'The gallery:\n\n    ```sh\n    go\n    ```', 'The gallery:\ngo'],
     [
       'goes on into a subsection',
       '## Gallery\n\nIt has steps.\n\n### First\n\nOpen it.',
@@ -74,7 +85,7 @@ describe("a guide's passage", () => {
   it("keeps a table's header and a list's introduction for a match far below them", () => {
     assert.match(
       read(`| Name | Size |\n|-|-|\n${'| a | 1 |\n'.repeat(40)}| Gallery | 2 |`, 'gallery'),
-      /^Name \| Size\n…\n(a \| 1\n)+Gallery \| 2$/,
+      /^Name · Size\n…\n(a · 1\n)+Gallery · 2$/,
     );
     assert.match(
       read(`Never delete:\n\n${'- a\n'.repeat(40)}- the gallery`, 'gallery'),
@@ -91,8 +102,8 @@ describe("a guide's passage", () => {
         for (const query of ['Rails or Sinatra small', 'small records']) {
           const { lines, brief } = findPassage(page, query, position);
           const text = lines.map((line) => line.text).join('\n');
-          assert.match(text, /Name \| Best for\nSinatra \| Small sites\n[^]*Rails \| Records\n[^]*…$/);
-          assert.match(brief, /Sinatra \| Small sites.*Rails \| Records.*…$/);
+          assert.match(text, /Name · Best for\nSinatra · Small sites\n[^]*Rails · Records\n[^]*…$/);
+          assert.match(brief, /Sinatra · Small sites.*Rails · Records.*…$/);
           assert.doesNotMatch(text, /sites\nRails|…\n…/);
         }
       }
@@ -276,5 +287,58 @@ describe("a decision's sentence", () => {
         ),
         summary,
       );
+  });
+});
+
+describe('the section that a search opens', () => {
+  const open = (text: string, query: string) => findPassage(toGuide('ship.md', text), query);
+  const SECTIONS =
+    '## Deploy\n\nRun the pipeline.\n\n## Checks\n\nWatch it.\n\n## Logs\n\nRead them.\n\n## Alerts\n\nAct.\n\n';
+
+  for (const [behavior, section, query] of [
+    ['a heading has a word of the title', '## Rollback\n\nPromote the last build.', 'rollback'],
+    ['a longer heading has it', '## Rollback of a release\n\nPromote the last build.', 'how do we rollback?'],
+    ['only a sentence has it', '## Undo\n\nPromote the last build for a rollback.', 'rollback'],
+    ['the heading has only subsections', '## Rollback\n\n### Steps\n\nPromote the last build.', 'Rollback'],
+    ['the heading has only common words', '## What to do\n\nPromote the last build.', 'what to do'],
+    [
+      'the heading has markup',
+      '## 2. The `<env>` [pipeline](a.md)\n\nPromote the last build.',
+      '2. the <env> pipeline',
+    ],
+    [
+      'another heading has the same words and more',
+      '## Rollback of data\n\nA rollback is slow.\n\n## Rollback\n\nPromote the last build.',
+      'rollbacks',
+    ],
+  ] as const)
+    for (const intro of ['', 'This page is for operators.\n\n'])
+      it(`if ${behavior}${intro && ', below an introduction'}`, () => {
+        const { lines } = open(`# Deploy and rollback\n\n${intro}${SECTIONS}${section}`, query);
+        assert.match(lines[0]?.text ?? '', /^Promote/);
+      });
+
+  it('is the one with the heading in a page that is too long to read whole', () => {
+    const rivals = Array.from({ length: 40 }, (_, n) => `## Rollback ${n}\n\nA rollback.\n\n${paragraphs(50)}`);
+    const text = `# Page\n\n${rivals.join('')}## Rollback\n\nPromote it.`;
+    assert.equal(open(text, 'rollback').line, text.split('\n').length);
+  });
+
+  it('is the heading itself if its section has no sentence', () => {
+    const { line, lines } = open('# Page\n\nSee the overview.\n\n## Overview\n\n![](a.png)', 'overview');
+    assert.deepEqual([line, lines.map(({ text }) => text)], [5, ['Overview']]);
+  });
+});
+
+describe('a passage that is too long for its rows', () => {
+  const long = `The gallery ${'is drawn again, '.repeat(16)}and then shown.`;
+
+  it('keeps its first sentence whole', () => {
+    const { lines, brief } = findPassage(`${long} Another one follows.`, 'gallery', 4);
+    assert.deepEqual([lines.map(({ text }) => text), brief], [[long], long]);
+  });
+
+  it('is still cut if it never ends', () => {
+    assert.match(read(`The gallery ${'goes on '.repeat(500)}`, 'gallery', 4), /^.{100,600} …$/);
   });
 });
