@@ -24,6 +24,7 @@ import { describeLinks } from '../../core/reading/code-links/link-text';
 import { parseGuideId, parseSectionReference } from '../../core/reading/page/section-reference';
 import { SHORT_ANSWER_RESULTS } from '../../core/reading/search/answer';
 import { extractSummary } from '../../core/reading/search/excerpts';
+import { describeExcludingFilters } from '../../core/reading/search/excluding-filters';
 import { describeExpiredDrafts } from '../../core/reading/search/expired-drafts';
 import { listEntryHits, type MixedHit } from '../../core/reading/search/guide-hits';
 import { parseQuery } from '../../core/reading/search/search';
@@ -112,7 +113,8 @@ export async function runSearchTool(
   if (fileHits.length + results.length === 0) {
     const mayBeUnknownProject = project !== undefined && hubGuides?.mayHaveGuides !== true;
     const projectWarning = mayBeUnknownProject ? await checkProjectName(catalog, project) : undefined;
-    return `${gapNotice}${formatNothingFound(projectWarning)} ${footer}`;
+    const reason = projectWarning ?? describeExcludingFilters(answer.notices.excludingFilters);
+    return `${gapNotice}${formatNothingFound(reason)} ${footer}`;
   }
 
   const shortIds = await catalog.findShortIds(

@@ -24,6 +24,8 @@ interface IndexedEntry {
   readonly type: EntryType;
   readonly kind: EntryKind;
   readonly day: string;
+  /** The day on which a later version arrived. For a first version, it is `day`. */
+  readonly changeDay: string;
   /** The keys of the entry's vectors. Empty if the model can't read the entry's language. */
   readonly hashes: readonly string[];
   /** The keys of the vectors of a decision record's sections. */
@@ -38,7 +40,7 @@ function matchesFilter(entry: IndexedEntry, { types, kind, origins, since = '', 
     (types === undefined || types.includes(entry.type)) &&
     (origins === undefined || origins.includes(entry.origin)) &&
     (kind === undefined || kind === entry.kind) &&
-    entry.day >= since &&
+    entry.changeDay >= since &&
     entry.day <= until
   );
 }
@@ -152,6 +154,7 @@ export class VectorIndex {
       type,
       kind,
       day,
+      changeDay: stored.supersedes === undefined ? day : stored.received_at.slice(0, 10),
       hashes,
       sectionHashes,
       versions,

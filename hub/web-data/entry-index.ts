@@ -66,6 +66,11 @@ import {
 } from '../../core/reading/search/answer';
 import { findExcerpts, toBriefLines } from '../../core/reading/search/entry-passage';
 import { extractSummary, parseEntryFields } from '../../core/reading/search/excerpts';
+import {
+  addExcludingFilters,
+  describeExcludingFilters,
+  widenIfEmpty,
+} from '../../core/reading/search/excluding-filters';
 import { describeExpiredDrafts } from '../../core/reading/search/expired-drafts';
 import type { GuideCandidates } from '../../core/reading/search/guide-candidates';
 import { listEntryHits } from '../../core/reading/search/guide-hits';
@@ -85,6 +90,7 @@ import { countGuides, toGuideRows } from './guide-rows';
 import {
   sumByKind,
   sumByType,
+  countChangedEntries,
   countEntries,
   type EntryCount,
   CURRENT_CONDITION,
@@ -213,6 +219,19 @@ function search(
     guides: guides !== undefined && guides.entries > 0 ? [guides] : [],
     identified: identifiedEntry,
   });
+}
+
+/** Like {@link search}, but an empty answer also names the filters that have emptied it. */
+function searchAndExplain(
+  view: ReaderView,
+  request: SearchRequest,
+  guides: GuideCandidates | undefined,
+  identified: EntryView | undefined,
+): SearchAnswer<ShownEntry> {
+  const answer = search(view, request, guides, identified);
+  const filters = widenIfEmpty(answer, request.filters);
+  if (filters === undefined) return answer;
+  return addExcludingFilters(answer, search(view, { ...request, filters }, guides, identified), request);
 }
 
 function parseLogLines(lines: Uint8Array): ReturnType<typeof classifyIncoming> {
@@ -358,18 +377,22 @@ export class EntryIndex {
     return this.read((sql) => {
       const view = createReaderView(sql, reader, meaning);
       const allCounts = this.getEntryCounts(sql, reader);
+      const changedCounts = isSearch ? [] : countChangedEntries(sql, filters, reader, this.places.find(sql).ended);
       const findAnswer = (entryQuery: MixedQuery): SearchAnswer<ShownEntry> =>
         search(view, { query: searchQuery, filters: entryQuery }, guides, identified);
       const getCounts = (entryQuery: EntryQuery): readonly EntryCount[] =>
         isSearch
           ? findAnswer(entryQuery).entries.map(({ entry }) => toEntryCount(entry))
-          : filterCounts(allCounts, entryQuery);
+          : filterCounts([...allCounts, ...changedCounts], entryQuery);
 
       // Search. The plain timeline needs no search, and has no `answer`.
       const isGuidesOnly = query.guides === 'only';
       const guideFilters = { isGuidesOnly, limit: MAX_SEARCH_RESULTS };
       const answerFilters = isGuidesOnly ? guideFilters : filters;
-      const answer = isGuidesOnly || isSearch ? findAnswer(answerFilters) : undefined;
+      const answer =
+        isGuidesOnly || isSearch
+          ? searchAndExplain(view, { query: searchQuery, filters: answerFilters }, guides, identified)
+          : undefined;
       const { results = [], entries: hits, notices } = answer ?? {};
 
       // Take the page's rows and the counts from the answer, or else from the timeline.
@@ -401,6 +424,7 @@ export class EntryIndex {
         }),
         weak_notice: describeWeakMatch(notices?.missingWords),
         expired_notice: describeExpiredDrafts(notices?.expiredDrafts ?? 0),
+        filter_notice: describeExcludingFilters(notices?.excludingFilters),
         first: firstEntry === undefined ? undefined : this.buildEntryDetail(view, firstEntry),
       };
     });
@@ -483,12 +507,15 @@ export class EntryIndex {
     const identified = await findIdentifiedEntry(source, query);
     const request = { query: parseQuery(query), filters, order: 'precedence' } as const;
     const answer = await this.read((sql) =>
-      search(createReaderView(sql, reader, meaning), request, guides, identified),
+      searchAndExplain(createReaderView(sql, reader, meaning), request, guides, identified),
     );
     const entries = listEntryHits<ShownEntry>(answer.results).map(({ entry }) => entry);
     const text =
       answer.results.length === 0
-        ? formatNothingFound(await this.checkProjectName(filters.project, reader))
+        ? formatNothingFound(
+            (await this.checkProjectName(filters.project, reader)) ??
+              describeExcludingFilters(answer.notices.excludingFilters),
+          )
         : formatSearchAnswer(answer, { shortIds: await findShortIds(source, entries), reportHint: TELL_USER_HINT });
     return {
       text: [text, describeExpiredDrafts(answer.notices.expiredDrafts)].filter(Boolean).join('\n\n'),

@@ -41,6 +41,7 @@ const MISTAKEN_CONDITION = `instr(line, '\\n${STATUS_MARKER}${NOT_A_RECORD_STATU
 const PROPOSAL_CONDITION = `(standing = 'proposed' or (type = 'decision' and instr(line, '"draft":')))`;
 
 export const DRAFT_CONDITION = `newest is null and instr(line, '"draft":')`;
+const KIND = `iif(type = 'convention' and sequence in (${RULE_SEQUENCES}), 'rule', type)`;
 const NOT_OMITTED_CONDITION = 'sequence not in (select value from json_each(?))';
 
 /**
@@ -48,6 +49,13 @@ const NOT_OMITTED_CONDITION = 'sequence not in (select value from json_each(?))'
  * it was written. If this expression changes, rename the indexes that store it.
  */
 const LISTED_TIME = `iif(${BACKLOG_CONDITION}, written, ${RECEIVED_TIME})`;
+
+/** Matches the versions that changed an entry since a time. An import is no change. */
+const CHANGED_SINCE_CONDITION = `(${LISTED_TIME} >= ? and supersedes is not null)`;
+
+/** Returns the time for that condition. With `until`, a query asks only when an entry was written, so nothing matches. */
+const getChangeStart = ({ since, until }: EntryQuery): string =>
+  (until === undefined ? since?.toISOString() : undefined) ?? '~';
 
 /** The timeline's exceptions. Each entry is identified by the sequence number of its newest version. */
 export interface TimelinePlaces {
@@ -143,14 +151,33 @@ export function countEntries(
   afterSequence: number,
   omittedSequences: readonly number[],
 ): readonly EntryCount[] {
-  const query = `${READER_CTE} select origin, type, substr(written, 1, 10) day, count(*) count,
-    iif(type = 'convention' and sequence in (${RULE_SEQUENCES}), 'rule', type) kind
+  const query = `${READER_CTE} select origin, type, substr(written, 1, 10) day, count(*) count, ${KIND} kind
     from entries ${afterSequence === 0 ? 'indexed by by_kind' : 'not indexed'}
     where ${CURRENT_CONDITION} and sequence > ? and ${NOT_OMITTED_CONDITION} group by origin, type, day, kind`;
   return sql.all(
     query,
     ...toLimitParams(reader),
     afterSequence,
+    JSON.stringify(omittedSequences),
+  ) as unknown as readonly EntryCount[];
+}
+
+/** Counts the entries that meet a query's `since` only by a change. Their `day` is that of the change. */
+export function countChangedEntries(
+  sql: Sqlite,
+  query: EntryQuery,
+  reader: ReadFilter,
+  omittedSequences: readonly number[],
+): readonly EntryCount[] {
+  if (query.since === undefined) return [];
+  const statement = `${READER_CTE} select origin, type, substr(${LISTED_TIME}, 1, 10) day, count(*) count, ${KIND} kind
+    from entries indexed by changes where ${CURRENT_CONDITION} and written < ? and ${CHANGED_SINCE_CONDITION}
+    and ${NOT_OMITTED_CONDITION} group by origin, type, day, kind`;
+  const times = [query.since.toISOString(), getChangeStart(query)];
+  return sql.all(
+    statement,
+    ...toLimitParams(reader),
+    ...times,
     JSON.stringify(omittedSequences),
   ) as unknown as readonly EntryCount[];
 }
@@ -199,10 +226,11 @@ export function selectRecentEntries(
   offset = 0,
 ): StoredEntry[] {
   const { types = ENTRY_TYPES, kind, project = null, since, until } = query;
-  const condition = `${CURRENT_CONDITION} and written between ? and ? and type in (select value from json_each(?))
+  const condition = `${CURRENT_CONDITION} and (written between ? and ? or ${CHANGED_SINCE_CONDITION})
+    and type in (select value from json_each(?))
     and type = coalesce(?, type) and ${buildKindCondition(kind)} and origin = coalesce(?, origin)`;
   // `~` sorts after every timestamp.
-  const times = [since?.toISOString() ?? '', until?.toISOString() ?? '~'];
+  const times = [since?.toISOString() ?? '', until?.toISOString() ?? '~', getChangeStart(query)];
   const values = [...times, JSON.stringify(types), kind === undefined ? null : toEntryType(kind), project];
 
   // The page merges two lists: the entries at their own time, and the moved ones at the time of another version.

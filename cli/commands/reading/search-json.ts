@@ -62,7 +62,7 @@ export async function toSearchJson(answer: Answer, searchKeywords: () => Promise
   const entries = hits.filter(isKeywordMatch).map((hit) => toJson(hit, hit.keywordScore ?? hit.score));
   if (hits.some(({ keywordScore }) => keywordScore !== undefined)) entries.sort((a, b) => b.score - a.score);
 
-  const { missingWords, expiredDrafts } = answer.notices;
+  const { missingWords, expiredDrafts, excludingFilters = [] } = answer.notices;
   return {
     entries,
     related: hits.filter(({ via }) => via !== undefined).map((hit) => ({ ...toJson(hit, hit.score), via: hit.via })),
@@ -71,5 +71,6 @@ export async function toSearchJson(answer: Answer, searchKeywords: () => Promise
     corrections: listCorrections([answer.notices, ...hits]),
     ...(missingWords && { weak: true, missing_words: missingWords }),
     ...(expiredDrafts > 0 && { expired_drafts: expiredDrafts }),
+    ...(excludingFilters.length > 0 && { excluded_by: excludingFilters }),
   };
 }

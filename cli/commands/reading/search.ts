@@ -7,6 +7,7 @@ import { HubGuideSearch } from '../../../core/client/catalog/hub-guides';
 import { requireSearchScope } from '../../../core/client/setup/reader-project';
 import { ENTRY_KINDS } from '../../../core/model/entry/entry-kind';
 import { describeCorrections } from '../../../core/model/entry/search-corrections';
+import { describeExcludingFilters } from '../../../core/reading/search/excluding-filters';
 import { describeExpiredDrafts } from '../../../core/reading/search/expired-drafts';
 import { parseAllWordsQuery, parseQuery } from '../../../core/reading/search/search';
 import { describeWeakMatch } from '../../../core/reading/search/weak-match';
@@ -116,7 +117,8 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
   io.stdout(texts.join(''));
 
   const projectSuffix = projectFilter === undefined ? '' : ` in the project "${sanitizeLine(projectFilter)}"`;
-  const advice = projectWarning === undefined ? ' Try synonyms or technology names.' : '';
+  const reason = describeExcludingFilters(notices.excludingFilters) ?? 'Try synonyms or technology names.';
+  const advice = projectWarning === undefined ? ` ${reason}` : '';
   if (results.length === 0) io.stderr(`Nothing found${projectSuffix}.${advice}\n`);
   else if (answer.hasMore || texts.length < results.length)
     io.stderr(

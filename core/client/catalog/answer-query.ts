@@ -4,6 +4,7 @@
  * result of the hub's semantic search for the query.
  */
 
+import { onHubError } from '../../base/errors';
 import { findIdentifiedEntry } from '../../machine/lookup/identified-entry';
 import { getRuleEntryId } from '../../model/entry/rule-id';
 import {
@@ -13,6 +14,7 @@ import {
   type SearchAnswer,
   type SearchRequest,
 } from '../../reading/search/answer';
+import { addExcludingFilters, widenIfEmpty } from '../../reading/search/excluding-filters';
 import type { Meaning } from '../../reading/search/meaning';
 import type { Query } from '../../reading/search/query';
 import { allowsGuides, type MixedQuery } from '../../reading/view/entry-query';
@@ -52,7 +54,7 @@ async function findIdentified(
  * together.
  * @throws HubError if nothing matches and the cache is unusable
  */
-export async function answerQuery(
+async function findAnswer(
   source: CatalogSource,
   query: Query,
   filters: MixedQuery,
@@ -97,4 +99,25 @@ export async function answerQuery(
   if (skippedWarning !== undefined && (isEmpty || answer.notices.missingWords !== undefined))
     source.warn(skippedWarning);
   return answer;
+}
+
+/**
+ * Answers a query. An empty answer also names the filters that have emptied it.
+ * @throws HubError if nothing matches and the cache is unusable
+ */
+export async function answerQuery(
+  source: CatalogSource,
+  query: Query,
+  filters: MixedQuery,
+  options: AnswerOptions,
+): Promise<SearchAnswer<EntryView>> {
+  const answer = await findAnswer(source, query, filters, options);
+  const widerFilters = widenIfEmpty(answer, filters);
+  if (widerFilters === undefined) return answer;
+
+  // The second search only explains the first. It sends nothing to the hub, and must not fail a search with `--local`.
+  const widened = await findAnswer(source, query, widerFilters, { rules: options.rules }).catch(
+    onHubError(() => answer),
+  );
+  return addExcludingFilters(answer, widened, { filters, project: source.options.project });
 }

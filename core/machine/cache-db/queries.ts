@@ -23,6 +23,7 @@ import { toWordTerm } from '../../reading/search/terms';
 import { splitWords } from '../../reading/search/words';
 import type { SqlRow, Sqlite, SqlValue } from '../database/sqlite';
 import { lookUpAlternatives } from './alternative-terms';
+import { RECEIVED_TIME } from './feed-conditions';
 import { joinWithOr, buildMatchExpression, lookUpTerms, quoteTerm, type TermLookup } from './full-text-index';
 import { HEIRS_QUERY } from './partial-indexes';
 import { REPLACING_CONDITION } from './schema';
@@ -82,6 +83,9 @@ export const toCachedEntry = ({ line, newest, standing }: SqlRow): CachedEntry =
   declaredStage: parseStanding(standing),
 });
 
+/** Matches the versions that were written since a time, and the changes that arrived since then. It takes the time twice. */
+const SINCE_CONDITION = `(written >= ? or (supersedes is not null and ${RECEIVED_TIME} >= ?))`;
+
 /** Selects the newest entries of each type, which are the entries included in the export. */
 const EXPORTED_ENTRIES = 'copied cross join entries using (sequence, type, origin)';
 
@@ -96,9 +100,9 @@ export function selectNewestEntries(
   includesOlder = false,
   { project, since }: Pick<SearchFilter, 'project' | 'since'> = {},
 ): CachedEntry[] {
-  const condition = `${buildViewCondition(view)} and written >= ?${project === undefined ? '' : ' and origin = ?'}`;
+  const condition = `${buildViewCondition(view)} and ${SINCE_CONDITION}${project === undefined ? '' : ' and origin = ?'}`;
   const query = `select ${CACHED_ENTRY_COLUMNS} from ${includesOlder ? 'entries' : EXPORTED_ENTRIES} where ${condition} order by sequence`;
-  const values = [...getViewValues(view), since ?? ''];
+  const values = [...getViewValues(view), since ?? '', since ?? ''];
   if (project !== undefined) values.push(project);
   return sql.all(query, ...values).map(toCachedEntry);
 }
@@ -407,9 +411,9 @@ function buildMatchCondition(
     values.push(JSON.stringify(localSequences));
   }
   if (since !== undefined || until !== undefined) {
-    condition += ' and rowid in (select sequence from entries where written between ? and ?)';
+    condition += ` and rowid in (select sequence from entries where ${SINCE_CONDITION} and written <= ?)`;
     // As text, '' sorts before every time, and '~' after.
-    values.push(since ?? '', until ?? '~');
+    values.push(since ?? '', since ?? '', until ?? '~');
   }
   return { condition, values };
 }

@@ -347,6 +347,8 @@ export interface EntryList {
   readonly weak_notice?: string | undefined;
   /** Says how many expired drafts a search left out. */
   readonly expired_notice?: string | undefined;
+  /** Names the filters that have emptied a search. */
+  readonly filter_notice?: string | undefined;
 }
 
 export const MAX_SEARCH_RESULTS = 48;

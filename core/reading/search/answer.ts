@@ -73,6 +73,8 @@ interface SearchNotices {
   readonly corrections: readonly Correction[];
   /** The number of matches that were left out because they are expired drafts. */
   readonly expiredDrafts: number;
+  /** If there are no results, the filters that leave out what matches. See `addExcludingFilters`. */
+  readonly excludingFilters?: readonly string[];
 }
 
 export interface SearchAnswer<E> {

@@ -13,6 +13,7 @@ interface FilterValues {
   /** Unlike `types`, this tells rules from conventions. */
   kind: EntryKind;
   project: string;
+  /** Also matches an older entry that has changed since then, unless `until` asks for the time when it was written. */
   since: Date;
   until: Date;
   stage: Stage;
@@ -20,23 +21,39 @@ interface FilterValues {
   author: string;
 }
 
-type FilterName = keyof FilterValues;
+export type FilterName = keyof FilterValues;
 
 /** An entry, or what a group of entries has in common. */
 export type Filterable = Pick<EntryView, 'type' | 'kind'> & Partial<EntryView>;
 
 /** @param project the reader's project, to which local entries belong */
-type Predicate<Name extends FilterName> = (entry: Filterable, value: FilterValues[Name], project: string) => boolean;
+type Predicate<Name extends FilterName> = (
+  entry: Filterable,
+  value: FilterValues[Name],
+  project: string,
+  query: Filters,
+) => boolean;
 
 /** Puts spaces around a name, so that `includes` matches only whole words. */
 const toWords = (name: string): string => ` ${name.toLowerCase().replace(/^@/, '')} `;
+
+/** Returns when the hub got the entry's last change, such as a new text or its acceptance. An import is none. */
+function findChangeTime({ news, number, edited }: Filterable): string | undefined {
+  if (news === undefined) return undefined;
+  const isLaterVersion = news.successor === undefined && news.sequence !== number;
+  return isLaterVersion ? news.at : edited?.at;
+}
+
+const isSince = (time: string | undefined, since: Date): boolean =>
+  time !== undefined && Date.parse(time) >= since.getTime();
 
 const FILTERS: { readonly [Name in FilterName]: Predicate<Name> } = {
   source: (entry, source) => entry.source === source,
   types: ({ type }, types) => types.includes(type),
   kind: (entry, kind) => entry.kind === kind,
   project: ({ origin }, name, project) => (origin ?? project) === name,
-  since: ({ createdAt }, since) => createdAt !== undefined && Date.parse(createdAt) >= since.getTime(),
+  since: (entry, since, _project, { until }) =>
+    isSince(entry.createdAt, since) || (until === undefined && isSince(findChangeTime(entry), since)),
   until: ({ createdAt }, until) => createdAt !== undefined && Date.parse(createdAt) <= until.getTime(),
   stage: (entry, stage) => entry.stage === stage,
   // `author` is the client that shared the entry, and `authors` are the people whom a record names as its writers.
@@ -81,20 +98,27 @@ export const listActiveFilters = (query: EntryQuery): FilterName[] =>
 export const allowsGuides = (query: EntryQuery): boolean =>
   listActiveFilters(query).every((name) => name === 'source' || name === 'project');
 
-const bindFilter =
-  <Name extends FilterName>(name: Name, value: FilterValues[Name] | undefined) =>
-  (entry: Filterable, project: string): boolean =>
-    value === undefined || FILTERS[name](entry, value, project);
+function meetsFilter<Name extends FilterName>(
+  name: Name,
+  value: FilterValues[Name] | undefined,
+  entry: Filterable,
+  project: string,
+  query: EntryQuery,
+): boolean {
+  if (name === 'source' && query.source === 'local' && query.includesRecords === true) return isInCheckout(entry);
+  return value === undefined || FILTERS[name](entry, value, project, query);
+}
+
+/** @param project the reader's project */
+export const listFailedFilters = (query: EntryQuery, entry: Filterable, project = ''): FilterName[] =>
+  listActiveFilters(query).filter((name) => !meetsFilter(name, query[name], entry, project, query));
 
 /**
  * Creates the test that an entry must pass.
  * @param project the reader's project
  */
 export function createEntryTest(query: EntryQuery, project = ''): (entry: Filterable) => boolean {
-  const wantsCheckout = query.source === 'local' && query.includesRecords === true;
-  const tests = listActiveFilters(query).map((name) =>
-    name === 'source' && wantsCheckout ? isInCheckout : bindFilter(name, query[name]),
-  );
+  const names = listActiveFilters(query);
   const includesDormant =
     query.includesDormant === true ||
     query.stage === 'draft' ||
@@ -103,7 +127,7 @@ export function createEntryTest(query: EntryQuery, project = ''): (entry: Filter
   return (entry) =>
     (includesDormant || entry.dormant !== true) &&
     (query.includesEarlierVersions === true || entry.superseded_by === undefined) &&
-    tests.every((test) => test(entry, project));
+    names.every((name) => meetsFilter(name, query[name], entry, project, query));
 }
 
 /** Sorts entries newest first. Undated entries come last, and the hub's numbers decide a tie. */

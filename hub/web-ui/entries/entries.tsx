@@ -96,6 +96,7 @@ function EmptyState({ all: totalCount }: { readonly all: number }): JSX.Element 
     guide_notice: guideNotice,
     expired_notice: expiredNotice,
   } = state.entryList.value ?? {};
+  const advice = state.entryList.value?.filter_notice ?? 'Try other keywords, such as a technology name.';
   const guideTotal = state.entryList.value?.guide_total ?? 0;
 
   const isHubEmpty = totalCount === 0 && (guides ?? guideNotice ?? expiredNotice) === undefined;
@@ -111,7 +112,7 @@ function EmptyState({ all: totalCount }: { readonly all: number }): JSX.Element 
 
   return (
     <div class="nothing">
-      <p>{q === '' ? 'No entries match the filter.' : 'No results. Try other keywords, such as a technology name.'}</p>
+      <p>{q === '' ? 'No entries match the filter.' : `No results. ${advice}`}</p>
       {q === '' && guideTotal > 0 ? (
         <Link href={state.listHref({ type: 'guide' })}>Show {formatCount(guideTotal, 'guide')}</Link>
       ) : null}

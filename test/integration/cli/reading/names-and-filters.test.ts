@@ -59,8 +59,9 @@ const FILTERS: readonly (readonly [filter: Record<string, string>, words: string
   [{ project: 'Pay Desk', type: 'decision' }, 'tube'],
   [{ project: '', type: 'learning' }, 'post'],
   [{ project: 'web' }, ''],
-  [{ since: '2025-03-09' }, 'air post tube'],
-  [{ since: '2025-03-10' }, 'post tube', 'tube'],
+  // The old entries "bike" and "truck" were rewritten today.
+  [{ since: '2025-03-09' }, 'air bike post truck tube'],
+  [{ since: '2025-03-10' }, 'bike post truck tube', 'bike truck tube'],
 ];
 
 const listWords = (text: string): string[] => [...new Set(text.match(/(?<=Parcels by )\w+/g))];
@@ -125,6 +126,33 @@ describe('identifiers and filters on every surface', () => {
       }
     }
   });
+
+  it('counts a rewritten entry on the web, but not for the days between its versions', async () => {
+    assert.equal(((await page.get('/v1/entries?from=2025-03-10')).body as EntryList).total, 3);
+    for (const q of ['parcels', ''])
+      assert.deepEqual(listWords(await listOnWeb({ q, from: '2025-03-10', to: '2025-03-10' })), ['tube']);
+  });
+
+  for (const [query, filter, names] of [
+    ['rail', { since: '2025-03-09', type: 'decision' }, ['since']],
+    ['rail', { project: 'pay-desk', type: 'learning' }, ['type', 'project']],
+    ['zeppelin', { since: '2025-03-09' }, []],
+  ] as const)
+    it(`names the filters that leave out "${query}": ${names.join(', ') || 'none'}`, async () => {
+      const flags = Object.entries(filter).flatMap(([name, value]) => [`--${name}`, value]);
+      const search = (...more: string[]) =>
+        runCommand(['search', query, ...flags, ...more], { cwd: reader.dir, env: reader.env });
+      const texts = new Map([['ctx search', (await search()).stderr]]);
+      for (const [name, agent] of agents)
+        texts.set(name, await agent.call('search_team_knowledge', { query, ...filter }));
+      const params = new URLSearchParams({ q: query, ...filter }).toString().replace('since', 'from');
+      texts.set('web API', ((await page.get(`/v1/entries?${params}`)).body as EntryList).filter_notice ?? '');
+
+      for (const [name, text] of texts)
+        assert.deepEqual(text.match(/(?<=")(?:since|type|project)(?=")/g) ?? [], names, name);
+      const json = JSON.parse((await search('--json')).stdout) as { excluded_by?: string[] };
+      assert.deepEqual(json.excluded_by ?? [], names);
+    });
 
   for (const [filter, words, webWords = words] of FILTERS)
     it(`filters by ${JSON.stringify(filter)}`, async () => {

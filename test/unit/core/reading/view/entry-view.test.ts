@@ -341,6 +341,22 @@ const QUERIES: readonly (readonly [EntryQuery, string])[] = [
 ];
 
 describe('a query of views', () => {
+  it('counts an edit or an acceptance as recent, but not an import, nor within a closed period', () => {
+    const since = new Date('2026-06-01T00:00:00Z');
+    const recent = { timestamp: '2026-03-01T09:00:00.000Z', received_at: '2026-06-02T00:00:00.000Z' };
+    const proposal = { ...FIRST, content: PROPOSAL };
+    const edit = { ...EDIT, ...recent };
+    const isRecent = createEntryTest({ since }, 'shop');
+
+    for (const first of [FIRST, proposal]) {
+      assert.equal(isRecent(received([first, edit])), true);
+      assert.equal(isRecent(local([first, edit], SHARED)), true);
+    }
+    assert.equal(isRecent(received([{ ...FIRST, ...recent }])), false);
+    assert.equal(isRecent(received([FIRST, { ...edit, meta: { tool: 'ctx-backlog' } }])), false);
+    assert.equal(createEntryTest({ since, until: since }, 'shop')(received([FIRST, edit])), false);
+  });
+
   for (const [query, expected] of QUERIES)
     it(JSON.stringify(query), () => {
       const views = {
