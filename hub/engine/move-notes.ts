@@ -11,6 +11,7 @@ import { appendMark } from './erase-notes';
 import type { VersionState } from './hide-versions';
 import type { NoteLine } from './log-summary';
 import type { MarkedLog } from './marked-log';
+import { outdateMovedVotes } from './outdated-votes';
 
 export interface NoteMove {
   readonly target: EntryName;
@@ -72,11 +73,12 @@ export async function planNoteMove(
 }
 
 /** Call this before the unhide, so that readers get the entry and its notes at once. */
-export async function moveNotes({ engine }: MarkedLog, { target, notes }: NoteMove, client: string): Promise<void> {
+export async function moveNotes(log: MarkedLog, { target, notes }: NoteMove, client: string): Promise<void> {
+  await outdateMovedVotes(log, notes, target);
   const { origin, type, id } = target;
   for (let start = 0; start < notes.length; start += MAX_MARK_IDS) {
     const note_ids = notes.slice(start, start + MAX_MARK_IDS).map((note) => note.id);
     const mark = { kind: 'shown', origin, type, ids: [], note_ids, moved_to: id } as const;
-    await appendMark(engine, { origin, client, content: 'shown', mark });
+    await appendMark(log.engine, { origin, client, content: 'shown', mark });
   }
 }

@@ -1,7 +1,7 @@
 /** Remembers whose titles and excerpts the hub has posted to a chat, because ctx can't erase them there. */
 
 import { sha256Hex } from '../../core/machine/files/sha256';
-import { TITLES_PREFIX } from '../state/chats';
+import { listChats, TITLES_PREFIX } from '../state/chats';
 import type { ClientTable } from '../state/client-table';
 import { findSharedItem } from '../state/shared-items';
 import { type SharingEngine, updateSharedItem } from './shared-store';
@@ -51,7 +51,13 @@ function describePosts({ sharedItems = [] }: ClientTable, keys: Iterable<string>
 
 /** Returns a warning if a chat has got the title of any of these versions. */
 export const describePostedTitles = (table: ClientTable, keys: Iterable<string>): string | undefined =>
-  describePosts(table, keys, 'The title');
+  describePosts(
+    table,
+    keys,
+    listChats(table).some(({ withText }) => withText === true)
+      ? 'The title, perhaps with an excerpt of the text or of a reply,'
+      : 'The title',
+  );
 
 /** Returns a warning if a chat has got an excerpt of this note. */
 export const describePostedNote = (table: ClientTable, noteId: string): string | undefined =>

@@ -4,7 +4,15 @@
  */
 
 import { HubError } from '../../core/base/errors';
-import { checkContent, entryKey, isEntryId, isNoteKind, isTimestamp, type Mark } from '../../core/model/entry/entry';
+import {
+  checkContent,
+  entryKey,
+  isEntryId,
+  isNoteKind,
+  isTimestamp,
+  isVote,
+  type Mark,
+} from '../../core/model/entry/entry';
 import { decodeMark, encodeMark } from '../../core/model/entry/mark-form';
 import { isNoteBy } from '../../core/model/entry/notes';
 import { resolveFlag } from '../../core/model/lifecycle/flags';
@@ -18,6 +26,7 @@ import { executeCommand } from './log-engine';
 import { toNoteLine } from './log-summary';
 import { addLostNotes, type LostNote, readLostNotes } from './lost-notes';
 import type { MarkedLog } from './marked-log';
+import { outdateLastVote } from './outdated-votes';
 import { FOLLOW_UP_ERASURE } from './write-notes';
 
 export type ReturnOutcome = 'stored' | 'duplicate' | 'erased' | 'lacks entry';
@@ -110,11 +119,12 @@ export async function resendNote(log: MarkedLog, id: string, text: string, clien
   if (note === undefined || !isNoteBy(note, client)) return;
 
   const { origin, kind, format, stance, first_at: at } = note;
+  const version = { origin: note.entry_origin, type: note.entry_type, id: note.entry_id };
+  if (isVote(stance)) await outdateLastVote(log, version, note.client, at);
   // Another machine of the writer may still have the text.
   if (text === '' && kind === 'reply') return addLostNotes(log.engine, [{ ...note, is_erased: true }]);
   if (kind !== 'reply') checkReason(text);
   const content = kind === 'reply' ? parseReplyText(text) : text || kind;
-  const target = { origin: note.entry_origin, type: note.entry_type, ids: [note.entry_id] };
-  const mark = encodeMark({ kind, ...target, format, stance });
+  const mark = encodeMark({ kind, origin: version.origin, type: version.type, ids: [version.id], format, stance });
   await storeReturningNote(log, { id, origin, client: note.client, timestamp: at, content, mark }, at);
 }

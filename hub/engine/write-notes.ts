@@ -2,7 +2,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { HubError } from '../../core/base/errors';
-import { entryKey, type EntryName, type Stance } from '../../core/model/entry/entry';
+import { entryKey, type EntryName, isVote, type Stance } from '../../core/model/entry/entry';
 import { encodeMark } from '../../core/model/entry/mark-form';
 import { isNoteBy, type ReplyText } from '../../core/model/entry/notes';
 import { toSafeName } from '../../core/model/entry/untrusted-text';
@@ -15,6 +15,7 @@ import type { HiddenEntries } from './hidden-entries';
 import type { LogEngine } from './log-engine';
 import type { LogSummary, NoteLine } from './log-summary';
 import { readLostNotes } from './lost-notes';
+import { outdateLastVote } from './outdated-votes';
 
 export interface NoteContext {
   readonly engine: LogEngine;
@@ -89,21 +90,6 @@ export interface NewReply extends ReplyText {
   readonly note_id?: string | undefined;
 }
 
-const isVote = (stance: Stance | undefined): boolean => stance === 'agree' || stance === 'object';
-
-/** Finds the user's last agreement or objection on any version of an entry. */
-async function findLastVote({ summary, author }: NoteContext, version: EntryName): Promise<NoteLine | undefined> {
-  const notes = await summary.findNotes([...(await summary.findVersions(entryKey(version)))]);
-  return notes.findLast((note) => isVote(note.stance) && isNoteBy(note, author.client));
-}
-
-/** Records that a vote no longer counts, whatever becomes of the one that has replaced it. See `Mark.outdates`. */
-async function outdateVote({ engine, author }: NoteContext, { id: outdates, entry }: NoteLine): Promise<void> {
-  const { origin, type, id } = entry;
-  const mark = encodeMark({ kind: 'reply', origin, type, ids: [id], outdates });
-  await appendMark(engine, { origin, client: author.client, content: 'outdated', mark });
-}
-
 /** Stores a reply, unless the hub has its ID or it repeats the last note, so that a retried request adds nothing. */
 export async function storeReply(
   context: NoteContext,
@@ -119,12 +105,11 @@ export async function storeReply(
 
   const { origin, type, id } = version;
   const mark = encodeMark({ kind: 'reply', origin, type, ids: [id], format, stance });
-  const lastVote = isVote(stance) ? await findLastVote(context, version) : undefined;
+  if (isVote(stance)) await outdateLastVote(context, version, context.author.client);
   const noteId = note_id ?? randomUUID();
   const line = { origin, client: context.author.client, content: text, mark };
   const sequence = await appendMark(context.engine, line, noteId);
   await eraseLateNote(context, version);
-  if (lastVote?.hasText === true) await outdateVote(context, lastVote);
   return { sequence, note_id: noteId };
 }
 

@@ -122,7 +122,7 @@ const CLIENT_INTERFACE: Readonly<Record<string, string>> = {
     active-connection cache-lifecycle catch-up journal journal-list not-modified-check project-cache read-marks
     sync-client`,
   catalog: `
-    catalog code-links entry-links guide-pages hub-guides local-paths own-tasks query-access similar-request user-feed`,
+    catalog code-links entry-links guide-pages hub-guides local-paths query-access similar-request user-feed`,
   follow: 'follow-source hub-source pending-updates update-sources withheld-rules',
   guides: 'guide-report',
   history: 'checkout-commit',

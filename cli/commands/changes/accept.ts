@@ -79,6 +79,13 @@ async function runAccept(reference: string, flags: AcceptFlags, context: Command
   const plan = await checkout.plan({ kind: 'accept', id: ownId, outcome });
   const { id, title, was, note } = plan;
   const hasReplies = plan.steps.length > 0 && (await showReplies(checkout, plan, flags, io));
+  // A user may have answered while this one was reading.
+  const isOutdated =
+    hasReplies &&
+    outcome !== undefined &&
+    (await checkout.plan({ kind: 'accept', id: ownId, outcome })).outcome !== plan.outcome;
+  if (isOutdated)
+    throw new HubError('bad_data', 'Another answer has just arrived, so nothing was accepted. Run this again.');
   const result = await checkout.apply(plan);
 
   const acceptanceStep = result.steps.find((step) => step.id === id);

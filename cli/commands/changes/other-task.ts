@@ -3,7 +3,7 @@
 import { onHubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
 import type { Catalog } from '../../../core/client/catalog/catalog';
-import { loadOwnTasks } from '../../../core/client/catalog/own-tasks';
+import { loadOwnTasks } from '../../../core/client/catalog/user-feed';
 import { requireReadableProject } from '../../../core/client/setup/reader-project';
 import type { EntryView } from '../../../core/reading/view/entry-view';
 import { openCatalog } from '../../common/open-catalog';

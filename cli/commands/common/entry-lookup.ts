@@ -20,6 +20,7 @@ import {
 } from '../../../core/model/protocol/entry-link';
 import { parseGuideId, parseSectionReference } from '../../../core/reading/page/section-reference';
 import { type EntryView, getNewestSequence } from '../../../core/reading/view/entry-view';
+import { parseRecordReferences } from '../../../core/reading/view/record-reference';
 import { createOncePrinter, createProgressPrinter, openCatalog } from '../../common/open-catalog';
 import { createNoticePrinter, type JsonFlag, sanitizeLine } from '../../common/output';
 import { requestQueryAccess } from '../../common/query-consent';
@@ -43,6 +44,10 @@ export function createUnknownIdError(id: string): HubError {
   if (id.endsWith('/')) {
     const search = shellCommand`ctx search ${path.posix.basename(id)} --type guide`;
     return new HubError('bad_data', sanitizeLine(`"${id}" names a folder. To find its guides: ${search}`));
+  }
+  if (parseRecordReferences(id).some(({ number, project }) => number !== undefined && project === undefined)) {
+    const advice = `For another project's ADR, put that project first: <project>/${id}`;
+    return new HubError('bad_data', sanitizeLine(`No entry has the ID "${id}". ${advice}`));
   }
   // Words such as "rate limit" were probably meant as a search. Text with only the letters a to f could be part of an
   // ID.

@@ -27,6 +27,7 @@ import { findFinishedState, getDeclaredStage, isSuperseded } from '../../../core
 import type { Wording } from '../../../core/model/entry/wording';
 import { getStaleNote } from '../../../core/model/fields/parse';
 import { parseRecordContent } from '../../../core/model/fields/record-content';
+import { findRejection } from '../../../core/model/fields/status-doubt';
 import { hideSecretTitle } from '../../../core/model/protocol/secret-scanner';
 import { toNewerVersionJson } from '../../../core/reading/view/entry-json';
 import { pluralize, sanitizeLine, sanitizeTitle } from '../../common/output';
@@ -59,7 +60,8 @@ export function formatEntryState(
 ): string {
   if (getDeclaredStage(entry) === 'obsolete') {
     if (getEntryKind(entry) === 'rule') return ' (deleted)';
-    const ending = isSuperseded(entry.content) ? wording.replacementVerb : 'retired';
+    const retirement = findRejection(entry.content) === undefined ? 'retired' : 'rejected';
+    const ending = isSuperseded(entry.content) ? wording.replacementVerb : retirement;
     return ` (${findFinishedState(entry.content)?.toLowerCase() ?? ending})`;
   }
   return getStaleNote(entry.content) === undefined ? '' : ' (not confirmed)';

@@ -298,7 +298,11 @@ export function formatResults(
   { reader }: Pick<UserFeed, 'reader'>,
   style: TerminalStyle,
 ): string {
-  const entries = results.map(({ entry }) => entry);
+  // The result counts here, even if the entry has been edited since.
+  const entries = results.map(({ entry, result }) => ({
+    ...entry,
+    news: entry.news && { ...entry.news, event: result },
+  }));
   const rows = formatItems(entries, names, reader, () => undefined, style);
   const lines: string[] = [];
   for (const [index, result] of results.entries()) {

@@ -74,7 +74,7 @@ type ListOptions = BrowseOptions & FilterOptions & { readonly mine?: boolean };
 const NO_OWN_TASKS = 'No open task mentions you.';
 
 async function listOwnTasks(catalog: Catalog, query: EntryQuery): Promise<Listing> {
-  const { loadOwnTasks } = await import('../../../core/client/catalog/own-tasks');
+  const { loadOwnTasks } = await import('../../../core/client/catalog/user-feed');
   return { entries: (await loadOwnTasks(catalog)).filter(createEntryTest(query, catalog.project)), isPartial: false };
 }
 

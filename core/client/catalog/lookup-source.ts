@@ -53,7 +53,8 @@ function loadRecords(
     const matches = skipsFiles ? [] : projectEntries.filter((entry) => isReferenced(entry, reference));
     if (matches.length > 0 || sql === undefined || !view.types.includes('decision')) return describeLocal(matches);
 
-    const origin = projectEntries.some(({ label }) => label !== undefined) ? project : reference.project;
+    const hasOwnRecords = !skipsFiles && projectEntries.some(({ label }) => label !== undefined);
+    const origin = hasOwnRecords ? project : reference.project;
     const localSequences = new Set(view.localSequences);
     const rows = selectReferencedRecords(sql, { ...reference, project: origin });
     const entries = describeReceived(rows.filter(({ entry }) => !localSequences.has(entry.sequence)));
@@ -69,7 +70,7 @@ export function toEntrySource(source: CatalogSource): EntrySource {
     checkout: {
       project,
       loadVersions: async () => (await source.loadIndex()).versions,
-      loadRecordsElsewhere: (reference) => loadRecords(source, { ...reference, project }, { skipsFiles: true }),
+      loadRecordsElsewhere: (reference) => loadRecords(source, reference, { skipsFiles: true }),
       loadRules: async () => {
         const { allEntries, originsBySource } = await source.loadRules();
         return { entries: source.describeRules(allEntries), originsBySource };

@@ -250,7 +250,8 @@ export async function findRepliesBeforeAccepting(
     !isNoteBy(reply, user.client) && !isRead(reply, progress, Date.now()) && wasRead?.(entry, reply) !== true;
 
   const { notes } = (await catalog.loadConversation(entry, Infinity)).replies;
-  const unread = notes.filter((reply) => reply.text !== '' && !isObjection(reply) && isUnread(reply));
+  // An objection has a list of its own, unless its user has taken it back.
+  const unread = notes.filter((reply) => reply.text !== '' && reply.stance !== 'object' && isUnread(reply));
   return { entry, objections: notes.filter(isObjection), unread };
 }
 
@@ -392,5 +393,6 @@ export const listReadStateFiles = (env: Env, connection: Connection): string[] =
 ];
 
 export { describeLostNotes, listLostNotes } from '../state/kept-notes';
+export { loadOwnTasks } from './own-tasks';
 export { listShownMentions, loadShownMentions, type ShownMentions } from './shown-mentions';
 export { claimAnnouncements, KnownArrivals, loadForYou, refreshUnsubscribed, saveDonePositions, saveReadPositions };

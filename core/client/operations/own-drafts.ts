@@ -10,6 +10,7 @@ import { findDefaultBranch, readCurrentBranch } from '../../machine/git/default-
 import { type Branch, listBranches, listStashCommits } from '../../machine/git/revisions';
 import { getPersonName, getTitle } from '../../model/entry/entry';
 import type { Abandonment, DraftEnd } from '../../model/entry/stage';
+import { findRejection } from '../../model/fields/status-doubt';
 import { DRAFT_LIFETIME_MS, findDraftBranches, findDraftEnds } from '../../model/lifecycle/draft-ends';
 import type { Version } from '../../model/lifecycle/lifecycle';
 import { isRemoval } from '../../model/lifecycle/verdicts';
@@ -178,7 +179,8 @@ export async function listOwnDrafts(loaded: LoadedProject): Promise<readonly Own
       const changesNothing = isIdle && draft === received.at(-1);
       if (changesNothing) continue;
 
-      const mayBeAbandoned = withdrawn === undefined && !isReworded;
+      // The branch of a rejected proposal is often deleted, and readers should still find the rejection.
+      const mayBeAbandoned = withdrawn === undefined && !isReworded && findRejection(draft.content) === undefined;
       const abandoned = mayBeAbandoned ? await locator.findAbandonment(entry, draft) : undefined;
       const isOpen = !expired && withdrawn === undefined;
       const isInProgress = connection.mirrored === true && isOpen && (await locator.isInProgress(entry, branch));

@@ -56,11 +56,14 @@ function formatOutcome(text: string, tally: Tally | undefined): string {
   // Links are welcome, but HTML could hide the names, and a heading's or a fence's marker would change the file's parts.
   const sentence = words.replaceAll(/(`[^`]+`)|<(?=[!/?a-z])(?!https?:)|^[#>`~=*_+-]/gi, escapeMarker);
 
-  const agreed = tally === undefined ? [] : listStandingAgreements(tally).map(({ user }) => user);
-  const objected = tally?.objected.map(({ user }) => user) ?? [];
-  const lists: string[] = [];
-  if (agreed.length > 0) lists.push(`Agreed: ${agreed.join(', ')}.`);
-  if (objected.length > 0) lists.push(`Objected: ${objected.join(', ')}.`);
+  const { objected = [] } = tally ?? {};
+  const lists = Object.entries({
+    Agreed: tally === undefined ? [] : listStandingAgreements(tally),
+    Objected: objected.filter((voice) => !voice.earlier_text),
+    'Objected to an earlier text': objected.filter((voice) => voice.earlier_text),
+  }).flatMap(([label, voices]) =>
+    voices.length === 0 ? [] : `${label}: ${voices.map(({ user }) => user).join(', ')}.`,
+  );
   if (lists.length === 0) return sentence;
   return [/[\p{L}\p{N})`]$/u.test(sentence) ? `${sentence}.` : sentence, ...lists].join(' ');
 }

@@ -21,7 +21,7 @@ export interface EntrySource {
   readonly checkout?: {
     readonly project: string;
     readonly loadVersions: () => Promise<LocalVersions | undefined>;
-    /** Loads the project's records that the hub has, and this checkout doesn't. */
+    /** Loads the records that the hub has, and this checkout doesn't. Without a project, it loads those of all. */
     readonly loadRecordsElsewhere: (reference: RecordReference) => Promise<readonly EntryView[]>;
     readonly loadRules: () => Promise<RuleFiles>;
     /** Resolves a path from the user's folder. */

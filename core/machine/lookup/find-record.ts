@@ -1,6 +1,7 @@
 /** Finds a decision record by what its team calls it, or by its path. */
 
 import { HubError } from '../../base/errors';
+import { formatLabel } from '../../documents/records/number';
 import { escapeLine } from '../../model/entry/untrusted-text';
 import { isRemoval } from '../../model/lifecycle/verdicts';
 import { type EntryView, isInCheckout } from '../../reading/view/entry-view';
@@ -38,8 +39,21 @@ function createAmbiguityError(text: string, candidates: readonly EntryView[], pr
  */
 async function listRivals(source: EntrySource, record: EntryView, reference: RecordReference): Promise<EntryView[]> {
   if (reference.number === undefined || record.draft === undefined || !isInCheckout(record)) return [];
-  const others = (await source.checkout?.loadRecordsElsewhere(reference)) ?? [];
+  const { project, loadRecordsElsewhere } = source.checkout ?? {};
+  const others = (await loadRecordsElsewhere?.({ ...reference, project })) ?? [];
   return others.filter(({ label, content }) => label === record.label && !isRemoval(content));
+}
+
+/** Lists other projects' records that have the very name, if this one only fits it, as `RFC-27` fits "ADR-27". */
+async function listExactMatches(
+  source: EntrySource,
+  record: EntryView,
+  reference: RecordReference,
+): Promise<EntryView[]> {
+  const name = reference.number && formatLabel(reference.number);
+  if (name === undefined || reference.project !== undefined || record.label === name) return [];
+  const others = (await source.checkout?.loadRecordsElsewhere(reference)) ?? [];
+  return others.filter(({ label, origin }) => label === name && origin !== source.checkout?.project);
 }
 
 /**
@@ -67,6 +81,9 @@ export async function findRecord(
     if (candidates.length > 1) throw createAmbiguityError(text, candidates, project);
     const [record] = candidates;
     if (record === undefined) continue;
+
+    const exactMatches = willWrite ? await listExactMatches(source, record, reference) : [];
+    if (exactMatches.length > 0) throw createAmbiguityError(text, [record, ...exactMatches], project);
 
     const namesakes = [record, ...(willWrite ? await listRivals(source, record, reference) : [])];
     const hasRival = keepNearest(namesakes, here).some((nearest) => nearest !== record);

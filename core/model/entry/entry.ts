@@ -82,6 +82,7 @@ export type ReplyFormat = 'markdown';
 /** What a reply says about its entry besides its text: about a proposal, or about another project's task. */
 export const STANCES = ['agree', 'object', 'done', 'reopen'] as const;
 export type Stance = (typeof STANCES)[number];
+export const isVote = (stance: Stance | undefined): boolean => stance === 'agree' || stance === 'object';
 export const parseStance = (value: unknown): Stance | undefined => STANCES.find((stance) => stance === value);
 
 /** A mark set by a reader to report that an entry is outdated or wrong. */

@@ -1,5 +1,6 @@
 /** Who has agreed to a proposal, who objects and who is still awaited, and their wording on every surface. */
 
+import { pluralize } from '../../base/units';
 import type { Stance } from './entry';
 import type { EntryType } from './entry-types';
 import { isOpenProposal, type LifecycleFields } from './stage';
@@ -45,13 +46,13 @@ export function describeTally(tally: Tally | undefined): string | undefined {
 
 export const listStandingAgreements = ({ agreed }: Tally): Voice[] => agreed.filter((voice) => !voice.earlier_text);
 
-/** Returns the counts for a row, such as `2 agreed` and `1 objects`. An objection stands until its user takes it back. */
+/** Returns the counts for a row, such as `2 agreed` and `1 objection`. An objection stands until its user takes it back. */
 export function listTallyCounts(tally: Tally | undefined): string[] {
   if (tally === undefined) return [];
   const agreementCount = listStandingAgreements(tally).length;
   const objectionCount = tally.objected.length;
   const counts: string[] = [];
   if (agreementCount > 0) counts.push(`${agreementCount} agreed`);
-  if (objectionCount > 0) counts.push(`${objectionCount} ${objectionCount === 1 ? 'objects' : 'object'}`);
+  if (objectionCount > 0) counts.push(pluralize(objectionCount, 'objection'));
   return counts;
 }

@@ -33,7 +33,7 @@ export function quoteReply(reply: Note, match: Match): string {
 
 /** The writer comes first, because a list may shorten what comes before a match. */
 const formatReply = (reply: Note, quote: string, remark = ''): string =>
-  `${describeNote(reply)} on ${getNoteDay(reply)}${remark}: ${quote}`;
+  `${describeNote(reply)} on ${getNoteDay(reply)}${remark}${quote === '' ? '.' : `: ${quote}`}`;
 
 /** Lists the reply that matches, and then the newest one if it came after the entry's text. */
 export function listReplyLines({ match, newerReplies }: Hit<unknown>): string[] {

@@ -2,7 +2,7 @@
 
 import { lazy } from '../../base/lazy';
 import { omitStatus } from '../../documents/records/writing/edit-status';
-import { getPersonName, type Stance } from '../../model/entry/entry';
+import { getPersonName, isVote, type Stance } from '../../model/entry/entry';
 import { isBefore, type Place } from '../../model/entry/notes';
 import { getDeclaredStage } from '../../model/entry/status';
 import type { Tally, Voice } from '../../model/entry/tally';
@@ -23,22 +23,34 @@ export interface StanceReply extends Place {
 
 const MAINTAINED_FIELDS = ['status', 'confirmed', 'not confirmed', 'questions'] as const;
 
-/** Leaves out line wrapping, and what ctx and Git maintain. Users don't agree to those. */
-function toWording(content: string, omitsOutcome = false): string {
-  const cut = (text: string): string => (omitsOutcome ? splitAtOutcome(text).before : text);
+/** `ctx accept -m` adds an outcome each time. The limit keeps a text that has thousands of them quick. */
+const MAX_OUTCOMES = 10;
+
+/**
+ * Lists a text's wording, and then the wording without each of the outcomes that it ends with. A wording leaves out line
+ * wrapping, and what ctx and Git maintain. Users don't agree to those.
+ */
+function* listWordings(content: string): Generator<string> {
   const record = parseRecordContent(content);
-  if (record !== undefined) return `${record.title} ${omitStatus(cut(record.document))}`.trim();
-  const text = MAINTAINED_FIELDS.reduce(removeField, removeReferenceTitles(content));
-  return cut(text).replaceAll(/\s+/g, ' ').trim();
+  let text = record?.document ?? MAINTAINED_FIELDS.reduce(removeField, removeReferenceTitles(content));
+  for (let count = 0; count <= MAX_OUTCOMES; count++) {
+    yield record === undefined ? text.replaceAll(/\s+/g, ' ').trim() : `${record.title} ${omitStatus(text)}`.trim();
+    const { before, isLast } = splitAtOutcome(text);
+    if (!isLast) return;
+    text = before;
+  }
 }
 
 /** Creates a test of whether a version says what any of these texts does, apart from an outcome. */
 function createWordingTest(contents: readonly string[]): (content: string) => boolean {
-  const getWordings = lazy(() => new Set(contents.flatMap((text) => [toWording(text), toWording(text, true)])));
+  const getWordings = lazy(() => new Set(contents.flatMap((text) => [...listWordings(text)])));
   // Most replies are on the very text, so the wordings are compared only on demand.
   const results = new Map(contents.map((content) => [content, true]));
   return (content) => {
-    if (!results.has(content)) results.set(content, getWordings().has(toWording(content)));
+    if (!results.has(content)) {
+      const [wording = ''] = listWordings(content);
+      results.set(content, getWordings().has(wording));
+    }
     return results.get(content) === true;
   };
 }
@@ -55,7 +67,7 @@ export function countVoices(
 ): Tally | undefined {
   const latestByUser = new Map<string, StanceReply>();
   for (const reply of replies) {
-    if (reply.stance === 'agree' || reply.stance === 'object') latestByUser.set(getPersonName(reply.client), reply);
+    if (isVote(reply.stance)) latestByUser.set(getPersonName(reply.client), reply);
   }
   if (latestByUser.size === 0) return undefined;
 

@@ -11,7 +11,6 @@ import type { Cursor } from '../../../model/protocol/log-line';
 import type { Sqlite } from '../../database/sqlite';
 
 const SHARED_VERSION = 6;
-const SHARED_REPLY_LENGTH = 1_000;
 
 /** The tables whose rows can't be derived from `entries`. */
 const KEPT_TABLES = ['entries', 'copied', 'flags', 'flag_positions', 'notes', 'replies', 'state', 'taken_back'];
@@ -39,9 +38,13 @@ function hasAllNotes(sql: Sqlite, epoch: string, cursor: Cursor): boolean {
   return true;
 }
 
-/** A hub is upgraded before its clients, and 0.13.0 keeps only the start of the longer replies that it then receives. */
-const hasCutReply = (sql: Sqlite): boolean =>
-  sql.all('select text from replies').some(({ text }) => String(text).length === SHARED_REPLY_LENGTH);
+/**
+ * A hub is upgraded before its clients, and their releases keep only what they know of its replies: no stance, and up
+ * to 0.13.0 only the start of the text.
+ */
+const ASK_FOR_REPLIES = `
+  update state set value = json_set(value, '$.lacksNotes', json('true'))
+  where json_extract(value, '$.cursor') not null and exists (select 1 from replies)`;
 
 /** Records what the cache lacks before its cursor, so that the next sync fetches it. */
 function convertProgress(sql: Sqlite): void {
@@ -55,7 +58,7 @@ function convertProgress(sql: Sqlite): void {
     // As after a change of the subscription, the entries stay readable until a full sync replaces them.
     progress['seeded'] = cursor;
     progress['cursor'] = undefined;
-  } else if (cursor !== undefined && (!hasAllNotes(sql, epoch, cursor) || hasCutReply(sql))) {
+  } else if (cursor !== undefined && !hasAllNotes(sql, epoch, cursor)) {
     progress['lacksNotes'] = true;
   }
   sql.run('update state set value = ?', JSON.stringify(progress));
@@ -118,5 +121,6 @@ export function rebuildCache(sql: Sqlite, version: number, statements: string): 
     deleteNotesIfCleared(sql);
     deleteAdoptionEntries(sql);
   }
+  sql.exec(ASK_FOR_REPLIES);
   sql.exec('insert into unindexed select sequence from entries');
 }

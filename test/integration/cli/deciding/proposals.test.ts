@@ -7,15 +7,16 @@ import { projectPaths } from '../../../../core/client/project/project-directory'
 import { requireConnection } from '../../../../core/client/state/connection-file';
 import { openSession } from '../../../../core/client/transport/hub-session';
 import { describeTally, type Tally } from '../../../../core/model/entry/tally';
+import { parseAccessString } from '../../../../core/model/protocol/invitation';
 import type { EntryDetail, ForYouList, Overview } from '../../../../core/model/protocol/web-api';
 import { startAgent } from '../../../support/agent-client';
 import { commit, git } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { MirroredRepository, replaceText } from '../../../support/mirrored-repository';
 import { operate } from '../../../support/people';
-import { removeTempDirs } from '../../../support/processes';
+import { removeTempDirs, tempDir, userEnv } from '../../../support/processes';
 import { succeeded } from '../../../support/projects';
-import { type Folder, joinTeam, mergeBranch, startProject } from '../../../support/team';
+import { type Folder, joinTeam, mergeBranch, openFolder, startProject } from '../../../support/team';
 import { hasTerminal } from '../../../support/terminal';
 import { visitPage } from '../../../support/web-ui-client';
 
@@ -45,8 +46,23 @@ describe('a proposal', function () {
     const { token, trust } = await requireConnection(projectPaths(cwd), env);
     return visitPage(hub.address, token, trust);
   };
+  function findFile(id: string): string {
+    const files = fs.readdirSync(path.join(ada.cwd, '.context'), { recursive: true, encoding: 'utf8' });
+    return `.context/${files.find((file) => file.includes(id)) ?? 'DECISIONS.md'}`;
+  }
   async function propose(id: string): Promise<string> {
-    await ada.print('add', 'decision', `Try ${id}`, '-m', QUESTION, '--status', 'Proposed', '--id', id, '--share');
+    await ada.print(
+      'add',
+      'decision',
+      `Try ${id}`,
+      '-m',
+      `On ${id}: ${QUESTION}`,
+      '--status',
+      'Proposed',
+      '--id',
+      id,
+      '--share',
+    );
     return `${(await show(ada, id)).number}`;
   }
 
@@ -122,7 +138,7 @@ describe('a proposal', function () {
         assert.match(`${rows[0]?.summary}: ${rows[0]?.quote}`, /^Accepted by ada: Billing moves last/);
         for (const user of [bob, cleo, dirk]) {
           const feed = await user.look('feed');
-          assert.match(feed, /Decided proposals\n.*\[accepted\] Carrier[^]*Outcome: Billing moves last/);
+          assert.match(feed, /Decided proposals\n.*Carrier p\d+\n +\[accepted\].*\n +Outcome: Billing moves last/);
           assert.equal(feed.match(/\[accepted\]/g)?.length, 1);
           const { results, mentions } = await user.json<Feed>('feed');
           assert.deepEqual([results, mentions], [[], []]);
@@ -148,33 +164,49 @@ describe('a proposal', function () {
     await reply(bob, number, '--agree');
     const objection = await reply(bob, number, '--object', 'No.');
     await reply(cleo, number, '--object', 'No.');
-    const agreement = await reply(cleo, number, '--agree');
-    assert.equal(await readTally(ada, number), 'Agreed: cleo · Objects: bob · Waiting for: dirk');
+    await reply(cleo, number, '--agree');
+    await reply(dirk, number, '--agree');
+    await reply(dirk, number, '--object', 'No.');
+    assert.equal(await readTally(ada, number), 'Agreed: cleo · Objects: bob, dirk');
 
     await bob.print('retract', objection, '--json');
-    await operate(hub, 'hide', agreement);
+    await operate(hub, 'hide', '--person', 'dirk');
     const newcomer = await startProject(await joinTeam(hub, 'eve'), 'web');
-    for (const user of [ada, newcomer]) assert.equal(await readTally(user, number), 'Waiting for: bob, cleo, dirk');
-    await operate(hub, 'unhide', agreement);
-    assert.equal(await readTally(ada, number), 'Agreed: cleo · Waiting for: bob, dirk');
+    for (const user of [ada, newcomer])
+      assert.equal(await readTally(user, number), 'Agreed: cleo · Waiting for: bob, dirk');
+    await operate(hub, 'unhide', '--person', 'dirk');
+    assert.equal(await readTally(ada, number), 'Agreed: cleo · Objects: dirk · Waiting for: bob');
+
+    // The notes move to the corrected version, and the first version stays hidden.
+    await operate(hub, 'hide', number);
+    replaceText(ada, findFile('erasing'), ' @nobody', '');
+    await ada.run('share', '--id', 'erasing');
+    await operate(hub, 'unhide', 'shop/erasing');
+    const tally = 'Agreed: cleo · Objects: dirk · Waiting for: bob';
+    assert.equal(await readTally(newcomer, number), tally);
     await ada.print('retire', number);
   });
 
   it('leaves an agreement to an earlier text out of the record, and writes no name without -m', async () => {
     const number = await propose('rewording');
+    await reply(bob, number, '--object', 'The tapir way.');
     await reply(bob, number, '--agree', 'The ocelot way.');
-    const file = fs.readdirSync(path.join(ada.cwd, '.context'), { recursive: true, encoding: 'utf8' });
-    const name = `.context/${file.find((entry) => /rewording/.test(entry)) ?? 'DECISIONS.md'}`;
+    await reply(dirk, number, '--object');
+    const name = findFile('rewording');
     replaceText(ada, name, 'Try rewording', 'Try rewording twice');
     await ada.print('share', '--changed');
     await reply(cleo, number, '--agree');
-    assert.equal(await readTally(dirk, number), 'Agreed: bob (earlier text), cleo · Waiting for: dirk');
+    assert.equal(await readTally(dirk, number), 'Agreed: bob (earlier text), cleo · Objects: dirk (earlier text)');
 
-    assert.match(succeeded(await ada.run('accept', number)).stderr, /ctx accept \d+ -m/);
+    const { stderr } = succeeded(await ada.run('accept', number));
+    assert.match(stderr, /ocelot[^]*ctx accept \d+ -m/);
+    assert.doesNotMatch(stderr, /tapir/);
     assert.doesNotMatch(fs.readFileSync(path.join(ada.cwd, name), 'utf8'), /Agreed/);
     await ada.print('accept', number, '-m', '<!-- Soon\n# now');
     const text = await dirk.print('show', number);
-    assert.match(text, /\*\*Outcome\*\*: \\<!-- Soon # now\. Agreed: cleo\.\n/);
+    assert.match(text, /\*\*Outcome\*\*: \\<!-- Soon # now\. Agreed: cleo\. Objected to an earlier text: dirk\.\n/);
+    for (const again of ['Sooner', 'Now'])
+      assert.match(await ada.print('accept', number, '-m', again), /Outcome: \w+\. Agreed: cleo\./);
     assert.match((await dirk.run('reply', number, '--agree')).stderr, /is current, and only a proposal/);
   });
 
@@ -183,7 +215,47 @@ describe('a proposal', function () {
     assert.match(await ada.look('retire', number, 'Too costly'), /^Rejected: /);
     const { mentions, results } = await dirk.json<Feed>('feed');
     assert.deepEqual([mentions, results[0]?.result], [[], 'rejected']);
-    assert.match(await dirk.look('feed'), /\[rejected\] Try rejecting\n +Reason: Too costly/);
+    const feed = await dirk.look('feed');
+    assert.match(feed, /\[rejected\] Try rejecting\n +Reason: Too costly/);
+    assert.match(feed, /Try rewording twice\n +\[accepted\]/);
+  });
+
+  it("isn't offered for withdrawal when it is rejected and its branch is deleted", async () => {
+    const author = await (await MirroredRepository.create('closing')).connect(home);
+    git(author, 'switch', '-qc', 'kafka');
+    await author.print(
+      'add',
+      'decision',
+      'Use Kafka',
+      '-m',
+      'It scales.',
+      '--status',
+      'Proposed',
+      '--id',
+      'k',
+      '--share',
+    );
+    await author.print('retire', 'k', 'Too costly');
+    commit(author);
+    git(author, 'switch', '-q', 'main');
+    git(author, 'branch', '-qD', 'kafka');
+    const status = await author.print('status');
+    assert.match(status, /Use Kafka.*\(rejected\)/);
+    assert.doesNotMatch(status, /ctx withdraw/);
+  });
+
+  it("takes no reply that may be meant for another project's ADR", async () => {
+    const user = await startProject(await joinTeam(hub, 'gus'), 'rfcs');
+    const write = (file: string, title: string): void => {
+      fs.mkdirSync(path.dirname(path.join(user.cwd, file)), { recursive: true });
+      fs.writeFileSync(path.join(user.cwd, file), `# ${title}\n\n## Status\n\nAccepted\n\n## Context\n\nIt is slow.\n`);
+    };
+    write('rfcs/rfc-002-index.md', 'RFC 002: Index works');
+    assert.match((await user.run('reply', 'ADR-1', 'Yes')).stderr, /<project>\/ADR-1/);
+    write('rfcs/rfc-001-embed.md', 'RFC 001: Embed relations');
+    await user.print('share', 'RFC-1');
+    assert.match((await user.run('reply', 'ADR-1', 'Yes')).stderr, /ambiguous.*RFC-1, p\d+\/ADR-1/);
+    assert.match(await user.print('reply', 'RFC-1', 'Yes'), /Replied to RFC-1/);
   });
 
   it("takes no stance from a reader's, an agent's or a repository's token", async () => {
@@ -193,17 +265,18 @@ describe('a proposal', function () {
     assert.equal((await fay.run('reply', number, '--agree')).code, 77);
     assert.equal(await readTally(fay, number), 'Waiting for: bob, cleo, dirk');
 
+    const bot = openFolder(path.join(tempDir(), 'bot'), userEnv(tempDir()));
+    await bot.print('join', (await operate<{ line: string }>(hub, 'invite', 'bot', '--agent')).line);
+    assert.equal((await bot.run('reply', number, '--agree')).code, 77);
+
+    const { line } = await operate<{ line: string }>(hub, 'invite', '--repository', 'shop');
+    const { token } = parseAccessString(line) ?? assert.fail(line);
     const { trust } = await requireConnection(projectPaths(ada.cwd), ada.env);
-    for (const invitee of [
-      ['bot', '--agent'],
-      ['--repository', 'shop'],
-    ]) {
-      const { line: token } = await operate<{ line: string }>(hub, 'invite', ...invitee);
-      const session = await openSession({ address: hub.address, token, trust });
-      const to = { origin: 'shop', type: 'decision', id: 'tokens' } as const;
-      await assert.rejects(session.reply(to, '', undefined, undefined, 'agree'), { code: 'forbidden' });
-      await session.close();
-    }
+    const session = await openSession({ address: hub.address, token, trust });
+    const to = { origin: 'shop', type: 'decision', id: 'tokens' } as const;
+    await assert.rejects(session.reply(to, '', undefined, undefined, 'agree'), { code: 'forbidden' });
+    await session.close();
+    assert.equal(await readTally(fay, number), 'Waiting for: bob, cleo, dirk');
   });
 
   it("doesn't tell a user with read limits who is awaited, and doesn't await one who can't read it", async () => {

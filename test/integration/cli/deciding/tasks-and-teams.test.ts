@@ -61,7 +61,7 @@ describe('tasks and teams', function () {
     await bob.print('task', 'done', 'shop/key');
     assert.match(await teammate.look('feed'), /bob marked this done[^]*ctx task done 1/);
     await ada.print('task', 'done', '1');
-    assert.match(await cleo.look('show', '1'), /· done\n/);
+    assert.match(await cleo.look('show', '1'), /·\sdone\n/);
     assert.match((await bob.run('task', 'reopen', '1')).stderr, /is done, so only its project/);
   });
 

@@ -331,7 +331,7 @@ describe('the same entries on every surface', () => {
       Promise.all(IDS.map(async (id) => getHeading(await read(numbers.get(id) ?? assert.fail(id)))));
     const readWebLabels = async (): Promise<string[]> => {
       const { rows } = (await page.get('/v1/entries?project=depot')).body as EntryList;
-      return IDS.map((id) => rows.find((row) => JSON.stringify(row.title).includes(id))?.state);
+      return IDS.map((id) => rows.find((row) => JSON.stringify(row.title).includes(id))?.state ?? '');
     };
 
     const LIST = ['list', '--project', 'depot'];

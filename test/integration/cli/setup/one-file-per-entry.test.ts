@@ -85,6 +85,15 @@ describe('one file per entry (needs Git)', () => {
     assert.equal(project.read('CONVENTIONS.md'), before);
   });
 
+  it("leaves a title with a secret out of the file's name, where it would outlive the title's correction", async () => {
+    const project = await newRepository('keys', '--one-file-per-entry');
+    await run(project, 'add', 'convention', `Use ${['AKIA', 'QYLPMN5HHHFPZ', 'AM2'].join('')}`);
+    await run(project, 'add', 'convention', 'Use rivers');
+    const names = fs.readdirSync(path.join(project.dir, '.context'), { recursive: true }).join('\n');
+    assert.match(names, /use-rivers/);
+    assert.doesNotMatch(names, /akia/i);
+  });
+
   describe('in a new repository with a remote', () => {
     function newClone(): CliProject {
       const project = projectAt(tempDir());

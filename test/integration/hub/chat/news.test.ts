@@ -7,6 +7,7 @@ import type { PublishedEntry } from '../../../../core/model/entry/entry';
 import { addChat, fresh, skipWait, untilChatsAreIdle } from '../../../support/chat-hub';
 import { ChatStandIn, type ShownMessage } from '../../../support/chat-stand-in';
 import { RemoteClock } from '../../../support/clocks';
+import { git } from '../../../support/git';
 import { hubCommand, publishEach } from '../../../support/hub-log';
 import { type HubProcess, registerClient, startHub } from '../../../support/hub-process';
 import { MirroredRepository, replaceText } from '../../../support/mirrored-repository';
@@ -122,9 +123,9 @@ describe('the news in a chat', () => {
   });
 
   it('has a proposal, its answers and its result once each, and a plain draft only when it is merged', async () => {
-    startBranch(bob, 'icons');
+    git(bob, 'switch', '-qc', 'icons');
     await share(bob, 'decision', 'icons', 'Draw icons', '--status', 'Proposed');
-    await share(bob, 'learning', 'sizes', 'Sizes differ');
+    await share(bob, 'convention', 'sizes', 'Sizes differ');
     assert.deepEqual((await readNews()).lines, ['Decision: Draw icons · web · proposed by bob']);
     await ada.print('reply', 'web/icons', '--object', 'The walrus disagrees.');
     await ada.print('reply', 'web/icons', '--agree');
@@ -136,8 +137,8 @@ describe('the news in a chat', () => {
     mergeBranch(bob);
     await bob.print('sync');
     assert.deepEqual((await readNews()).lines.toSorted(), [
+      'Convention: Sizes differ · web · merged by bob',
       'Decision: Draw icons · web · accepted by bob',
-      'Learning: Sizes differ · web · merged by bob',
     ]);
   });
 

@@ -125,7 +125,7 @@ function testRebuilding(this: Mocha.Suite): void {
       const received = await openAsRecorded(file).read(dumpReceived);
       const cache = openCache(file);
       assert.deepEqual(await cache.read(dumpReceived), received);
-      assert.equal((await cache.progress())?.lacksNotes, commit === WITH_REPLIES ? undefined : true);
+      assert.equal((await cache.progress())?.lacksNotes, true);
       await assertLikeNew(cache);
       await assert.rejects(openAsRecorded(file).read(dumpReceived), /written by a newer version of ctx/);
     });
@@ -141,10 +141,13 @@ function testRebuilding(this: Mocha.Suite): void {
     assert.notDeepEqual(await openCache(file).read(selectFlags), {});
   });
 
-  it('asks for its replies again, if one was cut at the earlier limit', async () => {
+  it('asks for its replies again only if it has any, because its release may have cut them or dropped a stance', async () => {
     const file = unpackCache(WITH_REPLIES);
-    await openAsRecorded(file).write((sql) => sql.run('update replies set text = ?', 'x'.repeat(1_000)));
-    assert.equal((await openCache(file).progress())?.lacksNotes, true);
+    await openAsRecorded(file).write((sql) => sql.exec('delete from replies'));
+    assert.equal((await openCache(file).progress())?.lacksNotes, undefined);
+    const withStances = unpackCache(WITH_REPLIES);
+    await openAsRecorded(withStances).write((sql) => sql.exec("update replies set text = 'agree'"));
+    assert.equal((await openCache(withStances).progress())?.lacksNotes, true);
   });
 
   for (const table of ['notes_state', 'replies_state'])
@@ -159,7 +162,9 @@ function testRebuilding(this: Mocha.Suite): void {
 
   it("is filled from the log again, if it is a hub's index that lacks notes", async () => {
     assert.equal((await new EntryIndex(unpackCache(BEFORE_REPLIES)).open()).cursor, undefined);
-    assert.equal((await new EntryIndex(unpackCache(WITH_REPLIES)).open()).cursor?.sequence, 24);
+    const file = unpackCache(WITH_REPLIES);
+    await openAsRecorded(file).write((sql) => sql.exec('delete from replies'));
+    assert.equal((await new EntryIndex(file).open()).cursor?.sequence, 24);
   });
 
   it("stays readable until a full sync, if it lacks a project's entries", async () => {
@@ -254,7 +259,7 @@ Das Geheimwort für die Zertifikatsverwaltung ist nicht l&auml;nger\nсисте�
   });
 
   it("change only with the schema's version, because erasing an entry computes them again", () => {
-    assert.deepEqual([CACHE_SCHEMA.version, sha256Hex(buildIndexText(secret).join()).slice(0, 8)], [9, '6e1e3f87']);
+    assert.deepEqual([CACHE_SCHEMA.version, sha256Hex(buildIndexText(secret).join()).slice(0, 8)], [10, '6e1e3f87']);
   });
 }
 

@@ -10,13 +10,15 @@ import { countVoices, findFinisher, type StanceReply } from '../../../../../core
 
 const AT = '2026-01-01T00:00:00.000Z';
 
+const ENDINGS: Record<string, string> = { outcome: '\n\n**Outcome**: In March. Agreed: bob.', more: '\n\nAlso this.' };
+
 /** A step is `<status> [draft] [=text]`. */
 function toVersions(log: string, type: Version['type'] = 'decision'): Versions {
   const versions = log.split(', ').map((step, index): Version => {
     const [status = '', ...words] = step.split(' ');
     const text = words.find((word) => word.startsWith('='))?.slice(1) ?? 'text';
     const statusField = status === 'open' ? '' : `\n\n**Status**: ${status}`;
-    const outcome = words.includes('outcome') ? '\n\n**Outcome**: In March. Agreed: bob.' : '';
+    const outcome = words.map((word) => ENDINGS[word] ?? '').join('');
     return {
       origin: 'shop',
       type,
@@ -104,6 +106,8 @@ describe('stances', () => {
     ['Proposed draft, Accepted draft outcome, Accepted outcome', false],
     ['Proposed =one-line, Proposed =one_line', false],
     ['Proposed, Proposed =new, Proposed', false],
+    ['Proposed, Accepted outcome outcome', false],
+    ['Proposed, Proposed outcome more', true],
     ['Proposed, Proposed =new', true],
     ['Proposed, Accepted =new outcome', true],
   ] as const)
