@@ -151,8 +151,10 @@ export async function runList(kind: EntryKind | undefined, options: ListOptions,
 
   // If there were warnings, some entries may have failed to parse.
   if (options.json === true || total > 0 || warnings.length > 0) return;
-  if (options.mine === true && !isFiltered) return io.stderr(`${NO_OWN_TASKS}\n`);
-  const emptyText = `There are no ${kind === undefined ? 'entries' : `${kind}s`} yet. To add one, see "ctx add --help".`;
+  const emptyText =
+    options.mine === true
+      ? NO_OWN_TASKS
+      : `There are no ${kind === undefined ? 'entries' : `${kind}s`} yet. To add one, see "ctx add --help".`;
   io.stderr(`${isFiltered ? await describeEmptyFilter(catalog, query) : emptyText}\n`);
 }
 

@@ -27,7 +27,10 @@ export async function updateKnownUsers(
   { users_digest: digest }: MentionState,
 ): Promise<void> {
   if ((await KNOWN_USERS.read(env, user))?.digest === digest) return;
-  if (digest === undefined) return void (await KNOWN_USERS.edit(env, user, () => null));
+  if (digest === undefined) {
+    await KNOWN_USERS.edit(env, user, () => null);
+    return;
+  }
   const { names, limits } = await session.request({ kind: 'user_names' }, 'user_names');
   await KNOWN_USERS.edit(env, user, () => ({ digest, names, limits }));
 }

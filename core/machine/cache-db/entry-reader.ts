@@ -309,7 +309,7 @@ export class EntryReader {
   private describeReplies(loadVersions: () => Versions | undefined): ReplyFacts | undefined {
     const queries = this.getReplyQueries();
     const versions = queries && loadVersions();
-    const count = versions && queries?.count(versions);
+    const count = versions && queries.count(versions);
     if (queries === undefined || versions === undefined || !count) return undefined;
 
     const isProposal = isOpenProposal(this.shared.lifecycles.describe(versions).fields);

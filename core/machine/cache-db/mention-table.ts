@@ -63,7 +63,7 @@ export function selectMentionsOf(
 }
 
 /** Selects the places that have mentioned any of the names since a time, newest first. */
-export function selectMentions(sql: Sqlite, names: readonly string[], since: string): NamedPlace[] {
+function selectMentions(sql: Sqlite, names: readonly string[], since: string): NamedPlace[] {
   const query = `select sequence, name, origin, version_id, at from mentions
     where name in (select value from json_each(?)) and at >= ? group by sequence order by sequence desc`;
   return sql.all(query, JSON.stringify(names), since).map((row) => ({ ...toPlace(row), name: String(row['name']) }));

@@ -47,7 +47,8 @@ export function deleteVersionReplies(sql: Sqlite, origin: string, versionIds: re
 export function storeReply(sql: Sqlite, mark: SequencedMark, versionId: string): void {
   if (mark.outdates !== undefined) {
     const statement = 'update replies set outdated_by = ? where stance not null and origin = ? and id = ?';
-    return void sql.run(statement, mark.sequence, mark.origin, mark.outdates);
+    sql.run(statement, mark.sequence, mark.origin, mark.outdates);
+    return;
   }
   // A hub refuses a longer reply, so this cuts only what a faulty one sends.
   const text = mark.reason.slice(0, MAX_REPLY_LENGTH);

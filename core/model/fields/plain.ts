@@ -21,7 +21,9 @@ const LINK_OUTSIDE_CODE = new RegExp(`${CODE_OR_ESCAPE.source}|${INLINE_LINK.sou
 export function removeLinks(title: string): string {
   if (!title.includes('](')) return title;
   const start = title.slice(0, MAX_CONVERTED_CHARS);
-  return start.replaceAll(LINK_OUTSIDE_CODE, (match, _ticks, _code, _escaped, words?: string) => words || match);
+  return start.replaceAll(LINK_OUTSIDE_CODE, (match, _ticks, _code, _escaped, words?: string) =>
+    words === undefined || words === '' ? match : words,
+  );
 }
 
 /**

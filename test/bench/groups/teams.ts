@@ -34,7 +34,8 @@ async function createTeam(bench: Bench, closer: Closer, userCount: number) {
     await run('feed');
     return run;
   };
-  const [writer, reader] = [await connect('ada'), await connect('bob')];
+  const writer = await connect('ada');
+  const reader = await connect('bob');
 
   const times: Record<string, number[]> = { 'a share': [], 'a feed': [] };
   const startSeconds = cpuSeconds(hub.child.pid);
