@@ -72,7 +72,7 @@ story('making a decision, in the editor', function () {
     await bob.page.keyboard.press('Control+Enter');
     await tally('Objects: bob · Waiting for: cleo');
 
-    await bob.webview.getByRole('button', { name: 'Agree' }).click();
+    await bob.webview.getByRole('region', { name: 'Replies' }).getByRole('button', { name: 'Agree' }).click();
     await tally('Agreed: bob · Waiting for: cleo');
     await bob.row('Add a second').filter({ hasText: '1 agreed' }).waitFor();
     await bob.screenshotThemes('98-agreed', async (theme) => {
