@@ -222,7 +222,7 @@ export class RunningHub {
       toPublicLines: (lines) => hiddenEntries.toPublicLines(lines),
       listArchivedProjects: engine.clients.listArchivedProjects,
       findHeldFiles: (reader) => findReadableHeldFiles(engine.clients, reader),
-      findUsers: (reader) => findUserList(engine.clients.table, reader),
+      findUsers: (reader, isWriter) => findUserList(engine.clients.table, reader, isWriter),
       warn: (err) => log.error({ err }, 'the search index worker failed; it will restart on the next query'),
       report: (cause) => alerts.report('search index', cause),
     });

@@ -66,6 +66,7 @@ const STILL_INDEXING_MESSAGE = 'The hub is still indexing, so some entries are m
 export interface WebReader extends ReadFilter {
   /** Whether the reader is an operator. Operators can open hidden entries by number in order to unhide them. */
   readonly isOperator: boolean;
+  readonly isWriter?: boolean;
 }
 
 interface IndexServiceDeps {
@@ -77,7 +78,7 @@ interface IndexServiceDeps {
   readonly toPublicLines: (lines: readonly LogLine[]) => readonly LogLine[];
   readonly findHeldFiles: (reader: ReadFilter) => HeldFiles | undefined;
   readonly listArchivedProjects: () => readonly string[];
-  readonly findUsers: (reader: ReadFilter) => IndexReader['users'];
+  readonly findUsers: (reader: ReadFilter, isWriter: boolean) => IndexReader['users'];
   /** Reports a non-fatal error that leaves the web UI's results incomplete. */
   readonly warn: (error: unknown) => void;
   /** Raises the health alert for an unusable index, or clears it. */
@@ -284,12 +285,12 @@ export class IndexService {
     await this.worker.close();
   }
 
-  private toIndexReader(reader: ReadFilter): IndexReader {
+  private toIndexReader(reader: Omit<WebReader, 'isOperator'>): IndexReader {
     return {
       ...reader,
       archivedProjects: this.deps.listArchivedProjects(),
       heldFiles: this.deps.findHeldFiles(reader),
-      users: this.deps.findUsers(reader),
+      users: this.deps.findUsers(reader, reader.isWriter === true),
     };
   }
 

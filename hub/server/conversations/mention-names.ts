@@ -81,9 +81,15 @@ export function getMentionDirectory(table: ClientTable): MentionDirectory {
   return directory;
 }
 
-/** @returns undefined for a reader with read limits. The names would tell them who works on the hidden projects. */
-export const findUserList = (table: ClientTable, reader: ReadFilter): UserList | undefined =>
-  hasLimits(reader) ? undefined : getMentionDirectory(table).list;
+/**
+ * Only a writer may learn who can read what.
+ * @returns undefined for a reader with read limits. The names would tell them who works on the hidden projects.
+ */
+export function findUserList(table: ClientTable, reader: ReadFilter, isWriter = false): UserList | undefined {
+  if (hasLimits(reader)) return undefined;
+  const { list } = getMentionDirectory(table);
+  return isWriter ? list : { names: list.names };
+}
 
 interface UserNames extends UserList {
   readonly teams: readonly string[];
@@ -100,14 +106,14 @@ export function listUserNames(
   entry: Omit<EntryName, 'id'> | undefined,
 ): UserNames {
   const { table } = engine.clients;
-  const list = findUserList(table, auth.getReadFilter(caller));
+  const isWriter = includesRole(caller.role, 'writer');
+  const list = findUserList(table, auth.getReadFilter(caller), isWriter);
   if (list === undefined)
     throw new HubError('forbidden', 'Only an approved user without read limits can list the names of users.');
 
   const { users, teams } = getMentionDirectory(table);
   const names = { names: list.names, teams: [...teams.keys()].sort() };
-  const isWriter = includesRole(caller.role, 'writer');
-  if (entry === undefined) return isWriter ? { ...names, limits: list.limits } : names;
+  if (entry === undefined) return { ...list, ...names };
 
   if (!isWriter) throw new HubError('forbidden', 'Only a writer can ask who can read an entry.');
   const excludedUsers = [...users].filter(([, user]) => !canUserRead(user, entry));

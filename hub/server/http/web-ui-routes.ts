@@ -18,7 +18,7 @@ import {
 import { IMAGE_PATH, IMAGE_READ_PATH, type ImagePage } from '../../../core/model/protocol/images';
 import { formatPendingApproval } from '../../../core/model/protocol/read-access';
 import { parseRequest } from '../../../core/model/protocol/requests';
-import { getPersonName, isRepositoryClient } from '../../../core/model/protocol/roles';
+import { getPersonName, includesRole, isRepositoryClient } from '../../../core/model/protocol/roles';
 import { parseWithSchema } from '../../../core/model/protocol/schemas';
 import { SIMILAR_PATH, type SimilarFinder } from '../../../core/model/protocol/semantic-search';
 import {
@@ -213,7 +213,13 @@ export class WebUiRoutes {
 
     // Look up read access when the query runs, because it can change while the query is queued.
     const runQuery = (): Promise<Reply> =>
-      this.runQuery(path, query, { ...auth.getReadFilter(identity), isOperator }, identity, response);
+      this.runQuery(
+        path,
+        query,
+        { ...auth.getReadFilter(identity), isOperator, isWriter: includesRole(identity.role, 'writer') },
+        identity,
+        response,
+      );
     // Asking whether rules exist can scan the whole log. It gets its own queue, so that the first screen doesn't wait.
     const queueSuffix = path === '/v1/rules' && query.has('exist') ? ' rules' : '';
     return this.userQueue.run((identity.person ?? identity.id) + queueSuffix, runQuery);

@@ -291,5 +291,15 @@ describe('a proposal', function () {
       'Agreed: bob',
     );
     assert.equal(await readTally(ada, number), 'Agreed: bob · Waiting for: cleo');
+
+    // Only a writer may learn that dirk can't read it.
+    await operate(hub, 'role', 'bob', 'reader');
+    for (const [user, waiting] of [
+      [ada, ['cleo']],
+      [bob, ['cleo', 'dirk']],
+    ] as const) {
+      const { tally } = (await (await visit(user)).get(`/v1/entries/${number}`)).body as EntryDetail;
+      assert.deepEqual([tally?.waiting, (await show(user, number)).tally?.waiting], [waiting, waiting]);
+    }
   });
 });
