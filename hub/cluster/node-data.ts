@@ -26,7 +26,7 @@ import { EMPTY_CONFIGURATION } from './raft/configuration';
 import type { RaftEntry, LostEntriesError } from './raft/message';
 import { type ClusterState, parseRaftWatermark, type RaftWatermark } from './state-machine';
 
-const nodeFileSchema = z.object({
+export const nodeFileSchema = z.object({
   format: z.literal(1),
   uid: z.string(),
   address: z.string(),

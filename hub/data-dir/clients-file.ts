@@ -33,7 +33,7 @@ import { encodeJsonFile, parseJsonFile, requireFormat } from './meta-file';
 const FORMAT = 2;
 const MAX_VERSION = 2 ** 52;
 
-const fileSchema = z.looseObject({
+export const fileSchema = z.looseObject({
   format: z.literal(FORMAT),
   /** Incremented on every change. The maximum leaves headroom below the largest safe integer. */
   version: z.int().min(0).max(MAX_VERSION),

@@ -39,7 +39,7 @@ const gapSchema = z.looseObject({
   next_sha256: z.optional(z.string().regex(/^[0-9a-f]{64}$/)),
 });
 
-const metaSchema = z.looseObject({
+export const metaSchema = z.looseObject({
   format: z.int().min(OLDEST_DATA_FORMAT).max(DATA_FORMAT),
   hub_id: z.string(),
   created_at: z.string(),

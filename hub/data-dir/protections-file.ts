@@ -13,7 +13,7 @@ import type { Disk } from './disk';
 import { readWholeFile, replaceWholeFile } from './durable-file';
 import { encodeJsonFile } from './meta-file';
 
-const fileSchema = savedOptionsSchema.extend({ format: z.literal(1), place: z.string() });
+export const fileSchema = savedOptionsSchema.extend({ format: z.literal(1), place: z.string() });
 
 const getPath = (dataDir: string): string => path.join(dataDir, 'protections.json');
 

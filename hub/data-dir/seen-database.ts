@@ -3,7 +3,7 @@
 import * as z from 'zod';
 import { NodeCopy } from './node-copy';
 
-const positionSchema = z.object({
+export const positionSchema = z.object({
   sequence: z.number(),
   digest: z.string(),
   clientsVersion: z.number(),
@@ -13,7 +13,7 @@ const positionSchema = z.object({
 export type SeenPosition = Readonly<z.infer<typeof positionSchema>>;
 export const SEEN_POSITION = new NodeCopy('seen-position', 'position', positionSchema);
 
-const lossSchema = z.object({
+export const lossSchema = z.object({
   /** When this hub noticed it. */
   at: z.string(),
   /** What it has repeated, such as `removed bob`. */

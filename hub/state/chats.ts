@@ -43,7 +43,7 @@ const failureSchema = z.object({
 });
 export type ChatFailure = Readonly<z.infer<typeof failureSchema>>;
 
-const chatSchema = chatSettingsSchema.extend({
+export const chatSchema = chatSettingsSchema.extend({
   users: z.array(z.object({ name: z.string(), id: z.string() })).readonly(),
   /** Everything up to here was posted, or wasn't news. */
   cursor: cursorSchema,

@@ -4,9 +4,12 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import fs from 'node:fs';
+import { createRequire } from 'node:module';
 import os from 'node:os';
 import path from 'node:path';
 import readline from 'node:readline';
+import { compileFunction } from 'node:vm';
+import { buildSync } from 'esbuild';
 
 /** The part of JSON Schema that tool arguments and VS Code settings use. */
 interface Schema {
@@ -30,7 +33,11 @@ interface Tool {
 }
 
 const ROOT = path.resolve(import.meta.dirname, '../..');
-const PAGES = ['docs/reference/mcp-tools.md', 'docs/reference/settings.md'];
+const PAGES = [
+  'docs/reference/mcp-tools.md',
+  'docs/reference/settings.md',
+  ...fs.globSync('docs/reference/protocol/*.md', { cwd: ROOT }),
+];
 const SECTION = /^<!-- generated: (\S+) -->\n[^]*?^<!-- end -->$/gm;
 
 const formatNumber = (value: number): string => value.toLocaleString('en-US');
@@ -103,7 +110,20 @@ function formatSettings(): string {
   return items.join('\n');
 }
 
-const sections = new Map([['settings', formatSettings()]]);
+function loadProtocolSections(): Record<string, string> {
+  const { outputFiles } = buildSync({
+    entryPoints: [path.join(import.meta.dirname, 'protocol-sections.mts')],
+    bundle: true,
+    platform: 'node',
+    packages: 'external',
+    write: false,
+  });
+  const bundle = { exports: {} as typeof import('./protocol-sections.mts') };
+  compileFunction(outputFiles[0]?.text ?? '', ['module', 'require'])(bundle, createRequire(import.meta.url));
+  return bundle.exports.PROTOCOL_SECTIONS;
+}
+
+const sections = new Map(Object.entries({ settings: formatSettings(), ...loadProtocolSections() }));
 for (const tool of await listTools()) sections.set(tool.name, formatTool(tool));
 
 function fillSection(_: string, name: string): string {

@@ -11,7 +11,7 @@ import { getErrno, toFileError } from '../files/file-errors';
 import { PRIVATE_FILE_MODE } from '../files/platform';
 import { readChecked } from '../files/regular-file';
 
-const hubFileSchema = z.object({
+export const hubFileSchema = z.object({
   pid: z.int().min(1),
   started_at: z.string(),
   /** The process start time according to the OS, used to detect PID reuse. */

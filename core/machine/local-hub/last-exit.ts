@@ -13,7 +13,7 @@ const MAX_REASON_LENGTH = 1_000;
 const KILLED_REASON = 'It was killed, for example for lack of memory, or its machine went down.';
 
 /** A hub that is killed can't record the time. */
-const lastExitSchema = z.object({ reason: z.string(), at: z.string().optional() });
+export const lastExitSchema = z.object({ reason: z.string(), at: z.string().optional() });
 
 export type LastExit = Readonly<z.infer<typeof lastExitSchema>>;
 

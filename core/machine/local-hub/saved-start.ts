@@ -15,7 +15,7 @@ export const savedOptionsSchema = z.object({
   not_saved: z.array(z.string()).readonly(),
 });
 
-const fileSchema = savedOptionsSchema.extend({
+export const fileSchema = savedOptionsSchema.extend({
   format: z.literal(1),
   /** The version of ctx that started the hub. */
   version: z.string(),

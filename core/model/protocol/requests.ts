@@ -156,7 +156,7 @@ const publishedEntrySchema = z.strictObject({
 });
 
 /** Each request has a number that is unique among the pending requests of its session. */
-const requestSchemas = [
+export const requestSchemas = [
   /** Stores entries and returns a separate result for each one. */
   z.object({ ...envelopeFields('publish'), entries: z.array(publishedEntrySchema).min(1).max(MAX_BATCH_ENTRIES) }),
   /**

@@ -549,7 +549,7 @@ const responseSchemas = {
 /** A hub's response to a request. */
 export type HubResponse = InferLazy<(typeof responseSchemas)[keyof typeof responseSchemas]>;
 
-const messageSchemas = {
+export const messageSchemas = {
   hello: helloSchema,
   ...responseSchemas,
   /**

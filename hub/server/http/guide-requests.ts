@@ -27,7 +27,7 @@ import { SIMILAR_FILTER } from './similar-request';
 /** Large enough for the hashes of a checkout's guides, and the names of all mirrors. */
 export const MAX_GUIDE_REQUEST_BYTES = 128 * 1024;
 
-const SEARCH_REQUEST = z.object({
+export const SEARCH_REQUEST = z.object({
   query: z.string().max(MAX_GUIDE_QUERY_LENGTH),
   all_words: z.boolean().optional(),
   limit: z.int().min(1).max(MAX_GUIDE_RESULTS),
@@ -38,8 +38,8 @@ const SEARCH_REQUEST = z.object({
     .optional(),
   meaning: z.object({ entries: SIMILAR_FILTER.optional() }).optional(),
 });
-const READ_REQUEST = z.object({ project: z.string(), path: z.string() });
-const LIST_REQUEST = z.object({ project: z.string().optional() });
+export const READ_REQUEST = z.object({ project: z.string(), path: z.string() });
+export const LIST_REQUEST = z.object({ project: z.string().optional() });
 
 const toWireGuide = ({ project, path, title, document, lineMap, facts, similar, changed }: GuideView): WireGuide => ({
   project,

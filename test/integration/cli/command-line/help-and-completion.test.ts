@@ -120,7 +120,7 @@ describe('help and completion', () => {
     );
   });
 
-  it("the manual's MCP tools and VS Code settings are up to date", () => {
+  it("the manual's generated sections are up to date", () => {
     const script = ['scripts/build/generated-sections.mts', '--check'];
     const { stderr, status } = spawnSync(process.execPath, script, { encoding: 'utf8' });
     assert.equal(status, 0, stderr);
