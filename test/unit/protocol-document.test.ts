@@ -11,6 +11,7 @@ import { buildHubFolder } from '../../core/client/state/hub-folder';
 import { CONSENT_COMMANDS } from '../../core/client/state/query-consent';
 import { CACHE_SCHEMA } from '../../core/machine/cache-db/schema';
 import { ENTRY_TYPES } from '../../core/model/entry/entry';
+import { requestSchemas } from '../../core/model/protocol/requests';
 import { dataFiles } from '../../hub/data-dir/data-directory';
 import { createControlActions, type ControlDeps } from '../../hub/runtime/control-actions';
 import { COMMAND_VERSION } from '../../hub/state/commands';
@@ -148,6 +149,12 @@ describe('the protocol reference', () => {
     assert.deepEqual(said.sort(), [...createControlActions({} as ControlDeps).keys()].sort());
   });
 
+  it('says who sends each request', () => {
+    const rows = section('### Requests').match(/^\|[^|]*/gm) ?? [];
+    const documented = rows.join('\n').match(/(?<=`)\w+(?=`)/g) ?? [];
+    assert.deepEqual(documented.sort(), requestSchemas.map(({ shape }) => shape.kind.value).sort());
+  });
+
   it('lists exactly the kinds of --json output', () => {
     const kinds = sourcesOf('cli', 'hub').flatMap((code) =>
       [
@@ -156,7 +163,9 @@ describe('the protocol reference', () => {
         ),
       ].map((match) => match[1] ?? ''),
     );
-    const table = section('## Command output').split('| Kind')[1] ?? '';
-    assert.deepEqual(named(table).sort(), [...new Set(kinds)].sort());
+    const [prose = '', table = ''] = section('## Command output').split('| Kind');
+    const namesakes = prose.split("their command's name:")[1]?.replaceAll(/\(.*?\)/g, '') ?? '';
+    const documented = [...named(table), ...(namesakes.match(/(?<=`)\w+(?=`)/g) ?? [])];
+    assert.deepEqual(documented.sort(), [...new Set(kinds)].sort());
   });
 });
