@@ -58,8 +58,10 @@ async function buildVerdictFields(
   const fields = buildConfirmedFields(getToday());
   const isEdit = state !== undefined || correction !== undefined;
   if (isEdit || getDeclaredStage({ type, content }) !== 'obsolete') return fields;
-  const wasRetired = /^(?:Retired|Rejected) on /.test(getField(content, 'status') ?? '');
-  if (wasRetired || hasLostReplacement(await loaded.readEntries(), content))
+  const status = getField(content, 'status') ?? '';
+  // No user has accepted it, so undoing its rejection leaves a proposal.
+  if (status.startsWith('Rejected on ')) return { ...fields, status: 'Proposed' };
+  if (status.startsWith('Retired on ') || hasLostReplacement(await loaded.readEntries(), content))
     return { ...fields, status: await findPreviousStatus(loaded.getFolder(), type, versions) };
   throw createObsoleteError(loaded.getArgument({ id, versions }), title);
 }

@@ -1,6 +1,6 @@
 /**
  * Reads the text of an entry that was made from a record, which is an ADR or an RFC. `formatRecordContent` writes that
- * text (docs/reference/protocol/entries.md#decision-records). It has a title, then facts such as `**Status**:
+ * text (docs/reference/protocol/entries.md#adrs). It has a title, then facts such as `**Status**:
  * Accepted`, each a field of one line, and then the document: the text of the record's file. Each line of the document
  * starts with `>`, so that none of them is taken for a field.
  */

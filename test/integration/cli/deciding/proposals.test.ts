@@ -220,6 +220,13 @@ describe('a proposal', function () {
     assert.match(feed, /Try rewording twice\n +\[accepted\]/);
   });
 
+  it('is a proposal again when its rejection is undone, even if it was never shared', async () => {
+    await bob.print('add', 'decision', 'Use Nomad', '-m', 'It is small.', '--status', 'Proposed', '--id', 'nomad');
+    await bob.print('retire', 'nomad');
+    await bob.print('review', 'confirm', 'nomad');
+    assert.equal((await show(bob, 'nomad')).stage, 'proposed');
+  });
+
   it("isn't offered for withdrawal when it is rejected and its branch is deleted", async () => {
     const author = await (await MirroredRepository.create('closing')).connect(home);
     git(author, 'switch', '-qc', 'kafka');
