@@ -169,7 +169,8 @@ async function runInit(folder: string | undefined, flags: InitFlags, context: Co
     );
   const isNewSubproject = !fs.existsSync(paths.root) && findProject(io.cwd, userHome(io.env)) !== undefined;
 
-  const previousHub = flags.share === true ? await readPreviousHub(paths, io.env) : undefined;
+  const previousHub =
+    flags.share === true && fs.existsSync(paths.root) ? await readPreviousHub(paths, io.env) : undefined;
   // The exit code is undefined if there was no attempt to connect.
   const projectIo = { ...io, stdout: flags.json === true ? io.stderr : io.stdout, cwd: paths.root };
   const connectExitCode =

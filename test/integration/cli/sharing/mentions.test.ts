@@ -54,6 +54,8 @@ describe('mentions', () => {
       kind: 'user_names',
       request: 1,
       names: ['ada', 'carol-diaz', 'carol.wu', 'hal', 'ivy'],
+      teams: ['everyone', 'shop', 'tools', 'web'],
+      limits: [],
     });
   });
 
@@ -69,7 +71,13 @@ describe('mentions', () => {
       });
       await assert.rejects(sending, { code: 'forbidden' });
       await operate(careful, 'client', 'approve', eve.clientId);
-      assert.deepEqual(await askForNames(careful, eve.token), { kind: 'user_names', request: 1, names: ['eve'] });
+      assert.deepEqual(await askForNames(careful, eve.token), {
+        kind: 'user_names',
+        request: 1,
+        names: ['eve'],
+        teams: ['alpha', 'everyone'],
+        limits: [],
+      });
     } finally {
       await careful.stop();
     }
