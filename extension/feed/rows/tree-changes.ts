@@ -51,6 +51,7 @@ export class TreeChanges<Node extends object> {
 
     return shown.flatMap((child, index) => {
       const { node, appearance } = current[index] ?? child;
+      for (const field of Object.keys(child.node)) if (!(field in node)) Reflect.deleteProperty(child.node, field);
       Object.assign(child.node, node);
       const changed = appearance === child.appearance ? this.findChanged(child.node) : undefined;
       child.appearance = appearance;

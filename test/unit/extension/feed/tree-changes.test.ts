@@ -51,4 +51,15 @@ describe('tree changes', () => {
     tree.findChanged();
     assert.deepEqual(tree.getChildren(shown[1]), [{ id: 'd' }]);
   });
+
+  it("drops the fields that a node doesn't have any more", () => {
+    let node: { readonly label: string; readonly origin?: string } = { label: 'Unread', origin: 'shop' };
+    const changes = new TreeChanges<typeof node>({
+      getChildren: (parent) => (parent === undefined ? [{ ...node }] : []),
+      getTreeItem: (item) => item,
+    });
+    changes.getChildren();
+    node = { label: 'Unread' };
+    assert.deepEqual(changes.findChanged(), [node]);
+  });
 });
