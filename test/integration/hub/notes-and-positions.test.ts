@@ -51,6 +51,8 @@ onEachLayout('notes and positions', (getLayout) => {
 
   it("only moves a user's positions forward, keeps them, and tells no other user", async function () {
     this.timeout(180_000);
+    // A node that has the positions below then also knows this user.
+    await get('bob', first());
     await add('ada', first(), [{ entry: 'shop/door', read: place(3) }]);
     await add('ada', last(), [
       { entry: 'shop/door', read: place(2), done: place(2) },
