@@ -120,11 +120,11 @@ describe("a team's day (needs a terminal)", () => {
     });
 
     it("keeps other people's text as text in a digest", async () => {
-      await share(web, '@here <!channel> [x](https://example.org) `code` ``');
+      await share(web, '@here <!channel> [x](https://example.org) [y][z] `code` ``');
       const digest = await nora.print('feed', '--markdown', '--since', '7d', '--limit', '1');
       assert.match(
         digest,
-        /^- Decision: `@\u200Bhere \uFF1C!channel\uFF1E \[x\]\(https:\/\/example\.org\)[^`]*` · `\w+` · `ctx show \d+`$/m,
+        /^- Decision: `@\u200Bhere \uFF1C!channel\uFF1E x \[y\]\[z\][^`]*` · `\w+` · `ctx show \d+`$/m,
       );
       assert.equal(await nora.print('feed', '--markdown', '--since', '2099-01-01'), '');
     });
