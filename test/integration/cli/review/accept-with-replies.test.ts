@@ -54,7 +54,11 @@ story('accepting a proposal (needs a terminal)', function () {
     await ada.print('reply', '1', 'My own');
     await bob.print('reply', '1', 'Fine by me now.');
     const { code, stdout, stderr } = await ada.run('accept', '1');
-    assert.deepEqual([code, stderr], [0, '1 unread reply to Sunset v1:\n    bob replied: Fine by me now.\n']);
+    assert.equal(code, 0);
+    assert.match(
+      stderr,
+      /^1 unread reply to Sunset v1:\n {4}bob replied: Fine by me now\.\nTo record the outcome.*\n$/,
+    );
     assert.match(stdout, /^Accepted: Sunset v1/);
   });
 
@@ -64,14 +68,16 @@ story('accepting a proposal (needs a terminal)', function () {
     assert.match(await bob.print('feed', '--markdown', '--since', '1d'), /^- Decision \(accepted\): `Sunset v1`/m);
     await ada.print('review', 'confirm', '1');
     await ada.print('share', '--changed');
-    assert.match(await bob.print('feed', '--since', '1d'), /\[updated\] Sunset v1/);
+    // For a user who took part, the result counts more than a later edit.
+    assert.match(await bob.print('feed', '--since', '1d'), /\[accepted\] Sunset v1/);
+    assert.match(await (await join('dirk', 'ops')).print('feed', '--since', '1d'), /\[updated\] Sunset v1/);
   });
 
   it('says so for an acceptance on a branch only once that is merged', async () => {
     await propose('Use cursors', 'cursors');
     startBranch(ada, 'agree');
     await ada.print('accept', 'cursors');
-    assert.match(await bob.print('feed', '--since', '1d'), /\[proposed\] \[draft edit\] Use cursors/);
+    assert.match(await bob.print('feed', '--since', '1d'), /\[proposed\] \[accepted, not merged yet\] Use cursors/);
     mergeBranch(ada);
     await ada.print('sync');
     assert.match(await bob.print('feed', '--since', '1d'), /\[accepted\] Use cursors/);
@@ -83,7 +89,7 @@ story('accepting a proposal (needs a terminal)', function () {
     assert.doesNotMatch(added + (await ada.look('show', number)), UUID);
     assert.match(await ada.print('show', number), UUID);
 
-    const { stderr } = await bob.run('task', 'done', number);
+    const { stderr } = await bob.run('task', 'skip', number);
     assert.match(stderr, new RegExp(`To tell its owner: ctx reply ${number} `));
 
     commit(ada);
