@@ -104,7 +104,7 @@ describe('a question on a long entry, in a browser', function () {
     await look(page, 'objection');
     await page.getByRole('button', { name: 'Send Objection' }).click();
     await page.locator('.tally', { hasText: /^Objects: pia$/ }).waitFor();
-    await page.getByRole('button', { name: 'Agree' }).click();
+    await page.getByRole('region', { name: 'Replies' }).getByRole('button', { name: 'Agree' }).click();
     await page.locator('.tally', { hasText: /^Agreed: pia$/ }).waitFor();
     await look(page, 'agreed');
 

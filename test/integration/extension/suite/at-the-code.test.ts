@@ -42,7 +42,7 @@ story('entries at the code', () => {
     const args = [document.uri, new vscode.Position(0, 2)];
     const [hover] = await vscode.commands.executeCommand<vscode.Hover[]>('vscode.executeHoverProvider', ...args);
     const value = (hover?.contents[0] as vscode.MarkdownString | undefined)?.value ?? '';
-    assert.ok(value.startsWith(String.raw`**\$(zap) \[Run\](command:x) \<b\>it\</b\>**`), value);
+    assert.ok(value.startsWith(String.raw`**\$(zap) Run \<b\>it\</b\>**`), value);
     assert.match(value, /For a reason\.\n\nADR\\?-12 · 2026-01-05 · \[Open\]/);
     const [link] = await vscode.commands.executeCommand<vscode.LocationLink[]>(
       'vscode.executeDefinitionProvider',
