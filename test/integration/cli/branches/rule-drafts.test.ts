@@ -21,7 +21,8 @@ describe('drafts of rules (needs Git)', () => {
     const { ada } = clones;
     for (const name of ['edited', 'renamed', 'deleted'])
       await output(ada, 'add', 'rule', name, `To be ${name}`, '--forbid', `${name}_x`, '--share');
-    commit(ada);
+    // Git's times have whole seconds, so a correction within that second would look older than this commit.
+    commit(withClockOffset(ada, -2));
     git(ada, 'push', '-q');
     git(ada, 'switch', '-qc', 'try');
     await output(team.reader, 'rules', 'follow', team.project);
