@@ -20,7 +20,9 @@ function CollapsibleRows({ entries: rows, renderDetails }: EntryBriefProps<Overv
       <EntryBrief entries={shownRows} renderDetails={renderDetails} />
       {shownRows.length === rows.length ? null : (
         <button type="button" class="more" onClick={() => (isExpanded.value = true)}>
-          Show all {formatNumber(rows.length)}
+          {shownRows.length === 0
+            ? `Show ${formatNumber(rows.length)} without recent activity`
+            : `Show all ${formatNumber(rows.length)}`}
         </button>
       )}
     </>

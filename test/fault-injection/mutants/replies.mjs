@@ -37,7 +37,7 @@ const MUTANTS = [
     name: "a reader learns other users' read limits",
     tests: ['test/integration/cli/sharing/mentions.test.ts'],
     grep: "a reader can't ask",
-    edits: [['listUserNames', "!includesRole(caller.role, 'writer')", 'false']],
+    edits: [['listUserNames', "includesRole(caller.role, 'writer')", 'true']],
   },
   {
     name: 'a hidden entry stays among those outside the subscription',

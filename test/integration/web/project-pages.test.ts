@@ -105,6 +105,7 @@ describe("a project's pages", () => {
     await page.goBack();
     await page.locator(':focus', { hasText: 'Use timers' }).waitFor();
     await page.getByRole('link', { name: 'Entries' }).click();
+    await page.getByRole('button', { name: 'Show 1 without recent activity' }).click();
     await expectRows(page, 'Open proposals', ['Use streams shop/ADR-11 · Jun 2024']);
   });
 

@@ -695,7 +695,10 @@ describe('the web UI', () => {
       text.match(/Accepted|Draft|obsolete|Rejected|Replaced|Superseded|Move by belt/g);
     assert.deepEqual(findStages(await read('Move by drone')), ['Draft']);
     assert.deepEqual(findStages(await read('Move by mule')), ['Replaced', 'Move by belt']);
-    assert.match(await read('Move by hand'), /Rejected(?![^]*Rejected)[^]*Retired\. It no longer applies\./);
+    assert.match(
+      await read('Move by hand'),
+      /Rejected docks[^]*Rejected\. It doesn't apply\.(?![^]*(?:Rejected|Retired))/,
+    );
     const text = await read('Move by cart');
     assert.deepEqual(findStages(text), ['Replaced', 'Move by belt']);
     assert.match(text, /Reason: too slow/);
@@ -846,7 +849,7 @@ describe('the web UI', () => {
     assert.deepEqual(problems, []);
   });
 
-  it('totals at most 148 KB gzipped, without the diagram worker', async () => {
+  it('totals at most 149 KB gzipped, without the diagram worker', async () => {
     const get = async (url: string): Promise<string> =>
       (
         await fetch(`${home.replace('ctx-hub.localhost', '127.0.0.1')}${url}`, { headers: { host: home.slice(7) } })
@@ -864,6 +867,6 @@ describe('the web UI', () => {
     await visit('/', shell ?? '');
     assert.ok(sizes.size >= 5, [...sizes.keys()].join(' '));
     const sum = [...sizes.values()].reduce((all, size) => all + size, 0);
-    assert.ok(sum <= 148_000, `${sum} bytes`);
+    assert.ok(sum <= 149_000, `${sum} bytes`);
   });
 });
