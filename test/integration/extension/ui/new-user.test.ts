@@ -93,6 +93,8 @@ story('a new user', function () {
     await window.dialog('bob replied: I object: a contract runs to June.').waitFor();
     await window.screenshot('99-accept-with-replies');
     await window.clickDialog('Accept Anyway');
+    await window.page.locator('.quick-input-widget', { hasText: 'stay in Git' }).waitFor();
+    await window.page.keyboard.press('Enter');
     await window.row('Sunset v1').filter({ hasText: 'accepted' }).waitFor();
   });
 });
