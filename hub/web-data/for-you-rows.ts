@@ -23,7 +23,7 @@ interface Item extends MentionId {
   readonly entry: ReceivedView;
   /** Whether it waits for the user even after it was read. */
   readonly isMention: boolean;
-  /** Set if it is no note, so that the page has nothing to open at. */
+  /** Set if it isn't a note, so that the page has nothing to open at. */
   readonly isResult?: true;
   /** Set for a mention in the entry's text. */
   readonly name?: string | undefined;

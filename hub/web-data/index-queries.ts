@@ -52,7 +52,7 @@ const NOT_OMITTED_CONDITION = 'sequence not in (select value from json_each(?))'
  */
 const LISTED_TIME = `iif(${BACKLOG_CONDITION}, written, ${RECEIVED_TIME})`;
 
-/** Matches the versions that changed an entry since a time. An import is no change. */
+/** Matches the versions that changed an entry since a time. An import doesn't count. */
 const CHANGED_SINCE_CONDITION = `(${LISTED_TIME} >= ? and supersedes is not null)`;
 
 /** Returns the time for that condition. With `until`, a query asks only when an entry was written, so nothing matches. */

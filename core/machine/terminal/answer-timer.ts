@@ -15,7 +15,7 @@ export class AnswerTimer {
   private typedCount = 0;
 
   /**
-   * @param timeoutMs how long to wait for a key while there is no sign of a person
+   * @param timeoutMs how long to wait for a key until a user starts typing
    * @param giveUp receives the note to print after the question
    */
   constructor(

@@ -4,8 +4,10 @@ import { splitDocument, parseRecordContent } from './record-content';
 
 export const OUTCOME_NAME = 'Outcome';
 
-/** Matches the line with which an outcome starts: a heading, or a label such as `**Outcome**:`. */
-const OUTCOME_START = /^(?:#{1,6} Outcome$|Outcome\n[-=]+$|[ \t]*(?:\*\*Outcome\*\*:|\*\*Outcome:\*\*|Outcome:))/gm;
+const HEADING = /^#{1,6} Outcome$/;
+const UNDERLINED_HEADING = /^Outcome\n[-=]+$/;
+const LABEL = /^[ \t]*(?:\*\*Outcome\*\*:|\*\*Outcome:\*\*|Outcome:)/;
+const OUTCOME_START = new RegExp([HEADING, UNDERLINED_HEADING, LABEL].map(({ source }) => source).join('|'), 'gm');
 
 interface OutcomeSplit {
   readonly before: string;

@@ -160,7 +160,7 @@ export function findDecisionSequence({ versions, shown, fields }: Lifecycle): nu
   return fields.stage === 'obsolete' && getDeclaredStage(shown) === 'proposed' ? shown.sequence + 1 : 0;
 }
 
-/** @returns undefined if the entry wasn't a proposal, still is one, or its result is no news */
+/** @returns undefined if the entry wasn't a proposal, still is one, or its result isn't news */
 export function findProposalResult({ versions, fields }: Lifecycle): ProposalResult | undefined {
   const version = fields.dormant === true ? undefined : findResultVersion(versions);
   if (version?.received_at === undefined || isBacklog(version) || isResent(version)) return undefined;

@@ -2,6 +2,7 @@
 
 import type { JSX, RenderableProps } from 'preact';
 import { pluralize } from '../../base/units';
+import { isVote } from '../../model/entry/entry';
 import type { ConversationData, RemarkData } from '../page/page-data';
 import { Printed } from './printed';
 import { chooseStance, focusReplyBox, ReplyBox, type ReplyHost, STANCE_TITLES } from './reply-box';
@@ -38,13 +39,11 @@ export const QuestionButtons = ({ conversation, host }: ConversationProps): JSX.
     )}
     {conversation.noReplyReason === undefined &&
       // "Mark as Done" would be taken for the next button, which closes only the question.
-      conversation.stances
-        .filter((stance) => stance === 'agree' || stance === 'object')
-        .map((stance) => (
-          <button key={stance} type="button" class="secondary" onClick={() => chooseStance(stance)}>
-            {STANCE_TITLES[stance]}
-          </button>
-        ))}
+      conversation.stances.filter(isVote).map((stance) => (
+        <button key={stance} type="button" class="secondary" onClick={() => chooseStance(stance)}>
+          {STANCE_TITLES[stance]}
+        </button>
+      ))}
     <button type="button" class="secondary" onClick={host.markDone}>
       {host.canUndoDone === true ? 'Undo Done' : nameDone(conversation)}
     </button>
