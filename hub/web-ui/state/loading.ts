@@ -146,9 +146,10 @@ export async function loadMore(): Promise<void> {
   const query = route.toApiQuery(route.filters.peek());
   const list = await addNextRows(previousList, query);
   isLoadingMore = false;
-  // Discard the response if the list changed, because new entries may have shifted the offsets.
-  if (list && cache.entryList.peek() === previousList && listedQuery === query)
-    cache.storeResponse(cache.ENTRIES_PATH, list);
+  if (!list || query !== route.toApiQuery(route.filters.peek())) return;
+  if (cache.entryList.peek() === previousList && listedQuery === query) cache.storeResponse(cache.ENTRIES_PATH, list);
+  // New entries may have shifted the offsets. Ask again, because a reader at the list's end can't scroll any further.
+  else whenListed(() => void loadMore());
 }
 
 async function loadAdoption(): Promise<void> {

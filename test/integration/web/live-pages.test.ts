@@ -122,6 +122,26 @@ describe('an open page in the web UI', function () {
     await assertInPlace();
   });
 
+  const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
+    share: () => share('newcomer', 'The newcomer'),
+    flag: () => session.mark({ mark: 'outdated', reason: 'The newcomer is better', of: toName('flag-59.') }),
+  };
+  for (const [prefix, change] of Object.entries(CHANGES))
+    it(`loads the rows that the reader scrolled to, also if a ${prefix} arrives first`, async () => {
+      await session.publish(Array.from({ length: 60 }, (_, index) => shared(`${prefix}-${index}.`)));
+      const page = await open('/?list=all');
+      await page.locator('.row', { hasText: `${prefix}-59.` }).waitFor();
+      const held = Promise.withResolvers<Route>();
+      await page.route(/after=/, (route) => held.resolve(route), { times: 1 });
+      await page.locator('.list').evaluate((list) => list.scrollTo(0, list.scrollHeight));
+      const route = await held.promise;
+
+      await change();
+      await page.locator('.row', { hasText: 'The newcomer' }).first().waitFor();
+      await route.continue();
+      await page.locator('.row', { hasText: `${prefix}-30.` }).waitFor();
+    });
+
   const FAULTS: Readonly<Record<string, (route: Route) => unknown>> = {
     fails: (route) => route.abort(),
     hangs: () => undefined,
