@@ -4,7 +4,7 @@
  */
 
 import * as z from 'zod';
-import { ENTRY_TYPES, entryKey, FLAG_KINDS, STANCES } from '../../core/model/entry/entry';
+import { ENTRY_TYPES, entryKey, FLAG_KINDS, isVote, STANCES } from '../../core/model/entry/entry';
 import { decodeMark } from '../../core/model/entry/mark-form';
 import type { AuditLine } from '../../core/model/protocol/responses';
 import { MARK_STATE, NOTE_STATE } from '../monitoring/audit-log';
@@ -12,7 +12,8 @@ import { findSharedItem } from '../state/shared-items';
 import { type LogLine, parseStoredEntry } from '../store/log-reader';
 import { type AuditHistory, getTextField } from '../store/replay/audit-history';
 import type { LogEngine } from './log-engine';
-import { toNoteLine } from './log-summary';
+import { LogSummary, toNoteLine } from './log-summary';
+import { outdateLastVote, type VoteLog } from './outdated-votes';
 import { updateSharedItem } from './shared-store';
 
 const LOST_NOTES_KEY = 'lost notes';
@@ -74,6 +75,12 @@ export async function addLostNotes(engine: LogEngine, newNotes: readonly LostNot
   });
 }
 
+/** Outdates the votes that lost ones have replaced. A lost vote may be erased, or never be sent again. */
+export async function outdateForLostVotes(log: VoteLog, notes: readonly LostNote[]): Promise<void> {
+  for (const { stance, client, first_at, entry_origin: origin, entry_type: type, entry_id: id } of notes)
+    if (isVote(stance)) await outdateLastVote(log, { origin, type, id }, client, first_at);
+}
+
 /** Returns the time of the last line that may stand for an erasure of which the audit log has no record. */
 function findLastDoubt({ lines, corruptLines }: AuditHistory): string {
   const isUnrecorded = (line: AuditLine): boolean =>
@@ -101,6 +108,9 @@ export async function recordLostNotes(engine: LogEngine, history: AuditHistory):
     else if (line.at > lastDoubt) notes.set(record.id, record);
   }
 
+  const knownNotes = readLostNotes(engine);
+  const newNotes = [...notes.values()].filter(({ id }) => !knownNotes.has(id));
+  await outdateForLostVotes({ engine, summary: new LogSummary(engine) }, newNotes);
   if (notes.size > 0) await addLostNotes(engine, [...notes.values()]);
   return notes
     .values()

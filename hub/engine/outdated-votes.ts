@@ -7,7 +7,7 @@ import { appendMark } from './erase-notes';
 import type { LogEngine } from './log-engine';
 import type { LogSummary, NoteLine } from './log-summary';
 
-interface VoteLog {
+export interface VoteLog {
   readonly engine: LogEngine;
   readonly summary: LogSummary;
 }

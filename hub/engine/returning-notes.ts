@@ -24,9 +24,8 @@ import { parseStoredEntry, streamLines } from '../store/log-reader';
 import { eraseNotesOf, loadVersions } from './erase-notes';
 import { executeCommand } from './log-engine';
 import { toNoteLine } from './log-summary';
-import { addLostNotes, type LostNote, readLostNotes } from './lost-notes';
+import { addLostNotes, type LostNote, outdateForLostVotes, readLostNotes } from './lost-notes';
 import type { MarkedLog } from './marked-log';
-import { outdateLastVote } from './outdated-votes';
 import { FOLLOW_UP_ERASURE } from './write-notes';
 
 export type ReturnOutcome = 'stored' | 'duplicate' | 'erased' | 'lacks entry';
@@ -120,11 +119,16 @@ export async function resendNote(log: MarkedLog, id: string, text: string, clien
 
   const { origin, kind, format, stance, first_at: at } = note;
   const version = { origin: note.entry_origin, type: note.entry_type, id: note.entry_id };
-  if (isVote(stance)) await outdateLastVote(log, version, note.client, at);
+  await outdateForLostVotes(log, [note]);
   // Another machine of the writer may still have the text.
   if (text === '' && kind === 'reply') return addLostNotes(log.engine, [{ ...note, is_erased: true }]);
   if (kind !== 'reply') checkReason(text);
   const content = kind === 'reply' ? parseReplyText(text) : text || kind;
   const mark = encodeMark({ kind, origin: version.origin, type: version.type, ids: [version.id], format, stance });
   await storeReturningNote(log, { id, origin, client: note.client, timestamp: at, content, mark }, at);
+  if (!isVote(stance)) return;
+
+  const mayReplaceIt = (other: LostNote): boolean =>
+    other.is_erased === true && other.first_at > at && isNoteBy(other, client);
+  await outdateForLostVotes(log, [...readLostNotes(log.engine).values()].filter(mayReplaceIt));
 }

@@ -42,7 +42,7 @@ function* listWordings(content: string): Generator<string> {
 }
 
 /** Creates a test of whether a version says what any of these texts does, apart from an outcome. */
-function createWordingTest(contents: readonly string[]): (content: string) => boolean {
+export function createWordingTest(contents: readonly string[]): (content: string) => boolean {
   const getWordings = lazy(() => new Set(contents.flatMap((text) => [...listWordings(text)])));
   // Most replies are on the very text, so the wordings are compared only on demand.
   const results = new Map(contents.map((content) => [content, true]));
@@ -75,7 +75,8 @@ export function countVoices(
   const agreed: Voice[] = [];
   const objected: Voice[] = [];
   for (const [user, { sequence, stance, versionId }] of latestByUser) {
-    const answered = versions.find(({ id }) => id === versionId);
+    // An unhide moves replies to a corrected version, which their writers haven't answered.
+    const answered = versions.find((version) => version.id === versionId && version.sequence < sequence);
     const isCurrent = answered !== undefined && hasSameWording(answered.content);
     const voice = { user: toSafeName(user), sequence, ...(!isCurrent && { earlier_text: true as const }) };
     (stance === 'agree' ? agreed : objected).push(voice);

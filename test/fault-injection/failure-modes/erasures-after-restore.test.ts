@@ -467,6 +467,37 @@ function defineTests(deployment: Deployment): void {
     assert.deepEqual(filesWith(path.dirname(reader.cwd), LEAK.toUpperCase()), []);
   });
 
+  for (const isInBackup of [true, false])
+    test(
+      `count no ${isInBackup ? 'restored' : 'resent'} agreement that an erased objection has replaced`,
+      false,
+      async () => {
+        await ada.print(
+          'add',
+          'decision',
+          'Use doors',
+          '-m',
+          'They close.',
+          '--status',
+          'Proposed',
+          '--id',
+          'door',
+          '--share',
+        );
+        await bob.print('reply', 'shop/door', '--agree');
+        await backUp();
+        await reader.print('reply', 'shop/door', '--agree');
+        if (isInBackup) await backUp();
+        const { sequence } = await reader.json<{ sequence: number }>('reply', 'shop/door', '--object', 'They creak.');
+        await hub.settle();
+        await operate(hub.first, 'redact', `${sequence}`);
+        await restore('audit log');
+
+        await sync(reader);
+        assert.match(await ada.print('show', 'shop/door'), /Agreed: bob\n/);
+      },
+    );
+
   test('tell each user once which of their notes are lost, if nothing knows what was erased', false, async () => {
     await share(ada);
     await reply(reader, 'It stays');

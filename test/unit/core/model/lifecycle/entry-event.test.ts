@@ -117,6 +117,12 @@ describe('stances', () => {
       assert.equal(tally?.agreed[0]?.earlier_text === true, isEarlier);
     });
 
+  it('are about an earlier text if an unhide has moved them to a later version', () => {
+    const versions = toVersions('Proposed, Proposed =new');
+    const tally = countVoices([reply('bob', 'agree', 'v1', 11)], versions, [versions[1]?.content ?? '']);
+    assert.equal(tally?.agreed[0]?.earlier_text, true);
+  });
+
   it('finish a task until it is reopened, or its project has ticked it', () => {
     const done = reply('bob', 'done', 'v0', 11);
     assert.equal(findFinisher([done], toVersions('open, open =new', 'task')), 'bob');
