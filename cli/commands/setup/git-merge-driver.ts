@@ -18,6 +18,12 @@ import type { ThreeVersions } from '../../../core/model/context-files/merge-matc
 import { ENTRY_TYPES, type EntryType } from '../../../core/model/entry/entry';
 import { sanitizeLine } from '../../common/output';
 
+/** Parsing takes time and memory in proportion to a file's size, and Git's line merge far less. */
+const MAX_MERGED_MIB = 16;
+
+const isTooLarge = (file: string): boolean =>
+  withFileErrors('read', file, () => fs.statSync(file).size) > MAX_MERGED_MIB * 1024 * 1024;
+
 /** Returns a file's text, unless it isn't UTF-8 text, or has conflict markers that hide where its entries end. */
 function readMergeableText(file: string): string | undefined {
   const bytes = withFileErrors('read', file, () => fs.readFileSync(file));
@@ -74,11 +80,14 @@ export function runMergeDriver(args: readonly string[], io: ProgramIo): number {
     io.stderr(`ctx: ${sanitizeLine(`${path.relative(io.cwd, targetPath)}: ${message}`)}.\n`);
 
   const type = ENTRY_TYPES.find((entryType) => isMainFileName(path.basename(targetPath), entryType));
-  const [base, ours, theirs] = [baseFile, oursFile, theirsFile].map(readMergeableText);
+  const files = [baseFile, oursFile, theirsFile];
+  const hasLargeFile = files.some(isTooLarge);
+  const [base, ours, theirs] = hasLargeFile ? [] : files.map(readMergeableText);
   if (type === undefined || base === undefined || ours === undefined || theirs === undefined) {
     const outcome = mergeByLines(merger, oursFile, baseFile, theirsFile);
+    const problem = hasLargeFile ? `is larger than ${MAX_MERGED_MIB} MiB` : "isn't UTF-8 or has conflict markers";
     if (outcome === 'failed') report("Git can't merge a binary file, and has kept our version. Save it as UTF-8");
-    else if (type !== undefined) report("merged line by line, because a version isn't UTF-8 or has conflict markers");
+    else if (type !== undefined) report(`merged line by line, because a version ${problem}`);
     return outcome === 'clean' ? 0 : CONFLICT_EXIT_CODE;
   }
 

@@ -5,7 +5,7 @@ import type readline from 'node:readline';
 import { addAbortSignal, Writable } from 'node:stream';
 import { requireText } from '../../base/decode';
 import { HubError } from '../../base/errors';
-import { SHORT_INPUT } from '../../base/input-limits';
+import { createTooLargeError, SHORT_INPUT } from '../../base/input-limits';
 import type { ProgramIo, StdinOptions } from '../../base/program-io';
 import { toFileError, withFileErrors } from '../files/file-errors';
 import { limitChunks, STDIN_NAME } from '../files/read-input';
@@ -217,13 +217,21 @@ async function readLine(prompt: readline.Interface, question: string, signal: Ab
   }
 }
 
-/** Yields the lines of standard input until it ends or the signal is aborted. */
+/**
+ * Yields the lines of standard input until it ends or the signal is aborted.
+ * @throws HubError `too_large`
+ */
 export async function* readInputLines(signal: AbortSignal): AsyncGenerator<string> {
   const { isatty } = await import('node:tty');
   // Edit the line here, because a terminal's own editor cuts off long lines: at 1,024 characters on macOS.
   const options = { input: process.stdin, output: process.stderr, terminal: isatty(0), prompt: '' };
   const lines = (await import('node:readline')).createInterface({ ...options, signal });
   lines.once('SIGINT', () => process.kill(process.pid, 'SIGINT'));
+  let byteCount = 0;
+  process.stdin.on('data', (chunk: Buffer) => {
+    byteCount += chunk.length;
+    if (byteCount > SHORT_INPUT.maxBytes) process.stdin.destroy(createTooLargeError(STDIN_NAME, SHORT_INPUT));
+  });
   try {
     if (!signal.aborted) yield* lines;
   } finally {

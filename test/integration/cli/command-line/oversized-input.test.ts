@@ -64,6 +64,15 @@ describe('oversized input (needs Git and POSIX devices)', () => {
     });
   }
 
+  it("is left to Git's line merge by the merge driver", async () => {
+    fs.writeFileSync(path.join(shop.cwd, 'long-lines.md'), `${'word '.repeat(200)}\n`.repeat(17 * 1024));
+    for (const name of ['ours.md', 'base.md']) fs.writeFileSync(path.join(shop.cwd, name), '# Decisions\n');
+    const { code, stderr } = await shop.run('merge-file', 'ours.md', 'base.md', 'long-lines.md', 'DECISIONS.md');
+    assert.match(stderr, /merged line by line, because a version is larger than 16 MiB/);
+    assert.equal(code, 0);
+    assert.ok(fs.statSync(path.join(shop.cwd, 'ours.md')).size > 16 * 1024 ** 2);
+  });
+
   it('is refused as an audit log, which may have any number of lines', async () => {
     await shop.print('hub', 'backup', '../backup', '--data-dir', hub.dataDir);
     const { stderr } = await shop.run('hub', 'restore', '../backup', '--data-dir', '../new', '--audit-file', 'huge.md');

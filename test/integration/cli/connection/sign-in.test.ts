@@ -83,6 +83,13 @@ describe('single sign-on', () => {
       assert.match(succeeded(await joining.finished).stdout, /as grace@/);
     });
 
+    it('refuses an endless line instead of an address', async () => {
+      const joining = startJoin(hub, getProcessOptions(newMachine()).env, '--no-browser');
+      joining.process.stdin?.on('error', () => undefined).write('x'.repeat(2 * 1024 * 1024));
+      await joining.says(/Standard input is larger than 1 MiB/, 20_000);
+      assert.notEqual((await joining.finished).code, 0);
+    });
+
     it('takes a long address on a terminal, and stops at Ctrl-C (needs a pseudoterminal)', async function () {
       if (!hasTerminal) this.skip();
       const startJoining = () =>
