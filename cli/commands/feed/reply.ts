@@ -6,9 +6,13 @@ import { HubError, onHubError } from '../../../core/base/errors';
 import { REPLY_INPUT } from '../../../core/base/input-limits';
 import type { ProgramIo } from '../../../core/base/program-io';
 import { shellCommand } from '../../../core/base/shell-quote';
+import type { Catalog } from '../../../core/client/catalog/catalog';
 import { readFileOrStdin } from '../../../core/machine/files/read-input';
 import { createPrompter } from '../../../core/machine/terminal/prompts';
 import type { Stance } from '../../../core/model/entry/entry';
+import { listStances } from '../../../core/model/entry/tally';
+import type { EntryView } from '../../../core/reading/view/entry-view';
+import { formatChangedLines } from '../../common/changed-lines';
 import { editText, writeDraftFile } from '../../common/draft-file';
 import { IDENTIFIER_HELP } from '../../common/entry-options';
 import { allowLeadingDash } from '../../common/leading-dash';
@@ -75,6 +79,22 @@ async function writeInEditor<T>(
   return result;
 }
 
+/**
+ * Prints how a proposal has changed since the user read it. A script isn't stopped by that.
+ * @throws HubError `usage` if the user then declines
+ */
+async function showUnreadChange(catalog: Catalog, entry: EntryView, flags: ReplyFlags, io: ProgramIo): Promise<void> {
+  if (!listStances(entry).includes('agree')) return;
+  const { findUnreadChange } = await import('../../../core/client/catalog/user-feed');
+  const change = await findUnreadChange(catalog, entry);
+  if (change === undefined) return;
+  const advice = `To read the whole text: ctx show ${entry.number}`;
+  io.stderr(`${sanitizeTitle(entry.title)} has changed since you read it:\n${formatChangedLines(change, advice)}`);
+
+  const question = `${flags.agree === true ? 'Agree' : 'Object'} to the new text?`;
+  if ((await createPrompter(flags, io)?.confirm(question)) === false) throw new HubError('usage', 'Nothing was sent.');
+}
+
 async function runReply(reference: string, words: readonly string[], flags: ReplyFlags, io: ProgramIo): Promise<void> {
   const givenText = await readText(words, flags, io);
   const lookup = await lookUpQuietly(io, (quietIo) => resolveEntryOrLink(reference, { io: quietIo, willWrite: true }));
@@ -82,6 +102,7 @@ async function runReply(reference: string, words: readonly string[], flags: Repl
   const checkout = await openCommandCheckout(catalog.reader, io);
 
   const stance = getStance(flags);
+  if (stance !== undefined) await showUnreadChange(catalog, entry, flags, io);
   const command = ['ctx', 'reply', reference, stance === undefined ? '' : `--${stance}`];
   const send = async (text: string) => ({ ...(await checkout.reply(entry, text, stance)), text });
   const sendOrExplain = (text: string): ReturnType<typeof send> =>
@@ -116,7 +137,8 @@ replies.
 
 On a proposal, --agree or --object says where you stand, and the text is
 optional. Your latest answer counts. "ctx show" lists who has answered, and who
-is still awaited.
+is still awaited. If the proposal has changed since you read it, ctx shows how,
+and in a terminal asks whether to go on.
 
 To erase a reply, run "ctx retract" with the note number that "ctx show" prints.
 

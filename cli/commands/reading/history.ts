@@ -11,11 +11,12 @@ import { formatEntryName, formatKindAndName } from '../../../core/model/entry/en
 import { HELD_LABELS } from '../../../core/model/entry/held-files';
 import { type RelatedEntry, getStateLabel } from '../../../core/model/entry/stage';
 import { isDocument, listCredits } from '../../../core/model/entry/stage-notes';
-import { toPlainTitle, toSingleLine } from '../../../core/model/entry/untrusted-text';
+import { toPlainTitle } from '../../../core/model/entry/untrusted-text';
 import { chooseWording } from '../../../core/model/entry/wording';
 import { describeVersionChange, type VersionChange } from '../../../core/model/lifecycle/version-history';
 import { pickLifecycleFields } from '../../../core/reading/view/entry-json';
 import type { EntryView } from '../../../core/reading/view/entry-view';
+import { formatChangedLines } from '../../common/changed-lines';
 import { findUsableLabel, formatHeadingName } from '../../common/command-names';
 import { IDENTIFIER_HELP } from '../../common/entry-options';
 import { addCommand, type JsonFlag, printResult, sanitizeLine } from '../../common/output';
@@ -23,27 +24,13 @@ import { formatRow, getTerminalStyle } from '../../common/terminal-style';
 import type { CommandContext } from '../common/command-context';
 import { resolveEntryOrLink } from '../common/entry-lookup';
 
-const MAX_LINES = 20;
-const MAX_LINE_LENGTH = 1_000;
-
-/**
- * Formats added or removed lines. They are never cut to the terminal's width, because the change may be at a line's
- * end.
- */
-function formatLines(lines: readonly string[], sign: string): string {
-  const shownLines = lines.slice(0, MAX_LINES).map((line) => `    ${sign} ${toSingleLine(line, MAX_LINE_LENGTH)}\n`);
-  const omittedCount = lines.length - shownLines.length;
-  return shownLines.join('') + (omittedCount === 0 ? '' : `    … and ${omittedCount} more. Add --json to see all.\n`);
-}
-
 function formatChange(version: VersionChange, type: EntryType, io: ProgramIo): string {
-  const { received_at: receivedAt, removed, added } = version;
-  const day = formatLocalDay(new Date(receivedAt));
+  const day = formatLocalDay(new Date(version.received_at));
   const row = formatRow(
     [[`${day}  `, 'dim'], [describeVersionChange(version, type, chooseWording(io))]],
     getTerminalStyle(io),
   );
-  return row + formatLines(removed, '-') + formatLines(added, '+');
+  return row + formatChangedLines(version, 'Add --json to see all.');
 }
 
 /** Shows an ADR's references by title, as `ctx show` does, because their IDs are only hashes that start with `h1-`. */

@@ -23,6 +23,7 @@ import {
   EVERYTHING_READ,
   type FeedReader,
   getFeedSequence,
+  hasReadItem,
   hasReadPast,
   isNews,
   isOwnShare,
@@ -32,8 +33,10 @@ import {
 } from '../../model/entry/read-mark';
 import type { Tally } from '../../model/entry/tally';
 import { isRead, listReadPositions } from '../../model/lifecycle/audience';
+import { type ChangedLines, compareLines } from '../../model/lifecycle/version-history';
+import { createWordingTest } from '../../reading/view/count-stances';
 import { type EntryQuery, createEntryTest } from '../../reading/view/entry-query';
-import type { ReceivedView } from '../../reading/view/entry-view';
+import { type EntryView, getFirstVersionName, type ReceivedView } from '../../reading/view/entry-view';
 import { claimAnnouncements, MENTION_STATE } from '../cache/mention-state';
 import { createUnsubscribedCache, findProjectCache, hasNarrowSubscription } from '../cache/project-cache';
 import { getReadMarksPath, loadReadMark, updateReadMark } from '../cache/read-marks';
@@ -253,6 +256,24 @@ export async function findRepliesBeforeAccepting(
   // An objection has a list of its own, unless its user has taken it back.
   const unread = notes.filter((reply) => reply.text !== '' && reply.stance !== 'object' && isUnread(reply));
   return { entry, objections: notes.filter(isObjection), unread };
+}
+
+/**
+ * Finds what a user should see before they agree or object, because their answer counts for the newest text.
+ * @returns undefined if they have read that wording, or no version at all on this machine
+ */
+export async function findUnreadChange(catalog: Catalog, entry: EntryView): Promise<ChangedLines | undefined> {
+  const mark = await loadReadMark(catalog.reader, catalog.options.env);
+  const name = getFirstVersionName(entry, catalog.project);
+  const history = name && (await catalog.history(name));
+  if (mark === undefined || history === undefined) return undefined;
+
+  const { content } = history.newest;
+  const lastRead = history.versions.findLast(({ sequence, id }) =>
+    hasReadItem({ sequence, versionIds: [id] }, history.entry, mark),
+  );
+  if (lastRead === undefined || createWordingTest([content])(lastRead.content)) return undefined;
+  return compareLines(lastRead.content, content);
 }
 
 /** Marks individual entries as read, for all of the user's projects and editor windows. */

@@ -70,7 +70,9 @@ function toWrittenText(content: string): string {
   return [record.title, ...facts, record.document].join('\n');
 }
 
-function compareLines(base: string, content: string): Pick<VersionChange, 'removed' | 'added'> {
+export type ChangedLines = Pick<VersionChange, 'removed' | 'added'>;
+
+export function compareLines(base: string, content: string): ChangedLines {
   // A status can change without the document, such as when the file is deleted.
   const isSameDocument = parseRecordContent(base)?.document === parseRecordContent(content)?.document;
   const toText = isSameDocument ? toReadableText : toWrittenText;

@@ -17,7 +17,7 @@ import { operate } from '../../../support/people';
 import { removeTempDirs, tempDir, userEnv } from '../../../support/processes';
 import { succeeded } from '../../../support/projects';
 import { type Folder, joinTeam, mergeBranch, openFolder, startProject } from '../../../support/team';
-import { hasTerminal } from '../../../support/terminal';
+import { hasTerminal, startOnTerminal } from '../../../support/terminal';
 import { visitPage } from '../../../support/web-ui-client';
 
 interface Feed {
@@ -182,7 +182,7 @@ describe('a proposal', function () {
     replaceText(ada, findFile('erasing'), ' @nobody', '');
     await ada.run('share', '--id', 'erasing');
     await operate(hub, 'unhide', 'shop/erasing');
-    const tally = 'Agreed: cleo · Objects: dirk · Waiting for: bob';
+    const tally = 'Agreed: cleo (earlier text) · Objects: dirk (earlier text) · Waiting for: bob';
     assert.equal(await readTally(newcomer, number), tally);
     await ada.print('retire', number);
   });
@@ -208,6 +208,27 @@ describe('a proposal', function () {
     for (const again of ['Sooner', 'Now'])
       assert.match(await ada.print('accept', number, '-m', again), /Outcome: \w+\. Agreed: cleo\./);
     assert.match((await dirk.run('reply', number, '--agree')).stderr, /is current, and only a proposal/);
+  });
+
+  it('shows what has changed since a user read it, before it takes their answer', async () => {
+    const number = await propose('changing');
+    for (const user of [bob, cleo, dirk]) await user.look('show', number);
+    replaceText(ada, findFile('changing'), 'On changing', 'At twice the price');
+    await ada.print('share', '--changed');
+
+    const asking = startOnTerminal(['reply', number, '--agree'], bob);
+    await asking.says(
+      /has changed since you read it[^]*- On changing[^]*\+ At twice the price[^]*Agree to the new text/,
+    );
+    asking.type('n\n');
+    assert.match((await asking.finished).stdout, /Nothing was sent/);
+    // A script isn't stopped.
+    assert.match(succeeded(await cleo.run('reply', number, '--object')).stderr, /\+ At twice the price/);
+    await dirk.look('show', number);
+    assert.equal(succeeded(await dirk.run('reply', number, '--agree')).stderr, '');
+    assert.equal(await readTally(ada, number), 'Agreed: dirk · Objects: cleo · Waiting for: bob');
+    await ada.print('accept', number);
+    for (const user of [bob, cleo, dirk]) await user.look('show', number);
   });
 
   it('is rejected, and then asks nobody', async () => {
