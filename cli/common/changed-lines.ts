@@ -3,11 +3,13 @@
 import { toSingleLine } from '../../core/model/entry/untrusted-text';
 import type { ChangedLines } from '../../core/model/lifecycle/version-history';
 
-const MAX_LINES = 20;
+export const MAX_CHANGED_LINES = 20;
 const MAX_LINE_LENGTH = 1_000;
 
 function formatLines(lines: readonly string[], sign: string, advice: string): string {
-  const shownLines = lines.slice(0, MAX_LINES).map((line) => `    ${sign} ${toSingleLine(line, MAX_LINE_LENGTH)}\n`);
+  const shownLines = lines
+    .slice(0, MAX_CHANGED_LINES)
+    .map((line) => `    ${sign} ${toSingleLine(line, MAX_LINE_LENGTH)}\n`);
   const omittedCount = lines.length - shownLines.length;
   return shownLines.join('') + (omittedCount === 0 ? '' : `    … and ${omittedCount} more. ${advice}\n`);
 }

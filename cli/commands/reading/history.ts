@@ -16,7 +16,7 @@ import { chooseWording } from '../../../core/model/entry/wording';
 import { describeVersionChange, type VersionChange } from '../../../core/model/lifecycle/version-history';
 import { pickLifecycleFields } from '../../../core/reading/view/entry-json';
 import type { EntryView } from '../../../core/reading/view/entry-view';
-import { formatChangedLines } from '../../common/changed-lines';
+import { formatChangedLines, MAX_CHANGED_LINES } from '../../common/changed-lines';
 import { findUsableLabel, formatHeadingName } from '../../common/command-names';
 import { IDENTIFIER_HELP } from '../../common/entry-options';
 import { addCommand, type JsonFlag, printResult, sanitizeLine } from '../../common/output';
@@ -47,8 +47,8 @@ async function nameReferences(
     return named?.content.split('\n').at(-1) ?? line;
   };
   const nameLines = async (lines: readonly string[]): Promise<string[]> => [
-    ...(await Promise.all(lines.slice(0, MAX_LINES).map(nameLine))),
-    ...lines.slice(MAX_LINES),
+    ...(await Promise.all(lines.slice(0, MAX_CHANGED_LINES).map(nameLine))),
+    ...lines.slice(MAX_CHANGED_LINES),
   ];
   return { ...version, removed: await nameLines(version.removed), added: await nameLines(version.added) };
 }
