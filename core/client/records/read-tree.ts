@@ -46,7 +46,10 @@ export interface TreeReading {
   readonly retractedPaths: ReadonlySet<string>;
 }
 
-type SavedFacts = readonly [file: string, { readonly digest: string; readonly facts: CachedFile }];
+type SavedFacts = readonly [
+  file: string,
+  { readonly stamp: string; readonly digest: string; readonly facts: CachedFile },
+];
 
 const SAVED_FACTS = new IndexPart<readonly SavedFacts[]>('record-facts');
 const MAX_LISTED_PROBLEMS = 5;
@@ -91,23 +94,28 @@ class WorkingTree implements FileTree, FactsCache {
 
   get(file: string): CachedFile | undefined {
     const saved = this.facts.get(file);
-    return saved?.digest === this.watch(file) ? saved.facts : undefined;
+    const [, , digest] = this.watch(file);
+    return saved?.digest === digest ? saved.facts : undefined;
   }
 
   set(file: string, facts: CachedFile): void {
-    this.facts.set(file, { digest: this.watch(file), facts });
+    const [, stamp, digest] = this.watch(file);
+    this.facts.set(file, { stamp, digest, facts });
     this.hasNewFacts = true;
   }
 
-  /**
-   * Call this before reading the file, so that a change in between is noticed next time.
-   * @returns its digest
-   */
-  private watch(name: string): string {
-    const file = `${this.project.root}/${name}`;
-    const watched = this.watched.get(name) ?? [name, readStamp(file), digestProjectFile(file)];
+  /** Call this before reading the file, so that a change in between is noticed next time. */
+  private watch(name: string): WatchedPath {
+    const watched = this.watched.get(name) ?? this.look(name);
     this.watched.set(name, watched);
-    return watched[2];
+    return watched;
+  }
+
+  private look(name: string): WatchedPath {
+    const file = `${this.project.root}/${name}`;
+    const stamp = readStamp(file);
+    const saved = this.facts.get(name);
+    return [name, stamp, stamp !== '' && stamp === saved?.stamp ? saved.digest : digestProjectFile(file)];
   }
 }
 

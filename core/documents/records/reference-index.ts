@@ -60,29 +60,48 @@ function getFormerCollection(file: string): string {
   return isSetAside(path.posix.basename(collection)) ? getCollection(collection) : collection;
 }
 
-const toNumberLookup = ({ series, value }: RecordNumber): string =>
-  `number ${isGeneralSeries(series) ? '' : series} ${value}`;
+const toNumberKey = ({ series, value }: RecordNumber): string => `${isGeneralSeries(series) ? '' : series} ${value}`;
 
 const URL_SCHEME = /^[a-z][a-z\d+.-]*:/i;
 
-/**
- * Stores each record under its path, and under its file name, slug, title and number within each of its scopes. A key
- * looks like `folder docs/adr\ntitle use a queue`. A lookup tries the scopes from the nearest one outward.
- */
-export class ReferenceIndex<R extends IndexedRecord> {
-  private readonly recordsByKey = new Map<string, R[]>();
+/** The names that a record can be looked up by. */
+const NAME_LISTERS = {
+  path: ({ source }) => [toStem(source)],
+  name: ({ source }) => [getName(source)],
+  slug: ({ source }) => [getSlug(source)],
+  title: ({ title }) => [toTitleKey(title)],
+  number: ({ number }) => (number === undefined ? [] : [toNumberKey(number), toNumberKey({ ...number, series: '' })]),
+} satisfies Record<string, (record: IndexedRecord) => string[]>;
 
-  constructor(records: readonly R[]) {
-    for (const record of records) {
-      const { source, title, number } = record;
-      const numberKeys =
-        number === undefined ? [] : [toNumberLookup(number), toNumberLookup({ ...number, series: '' })];
-      const keys = [`name ${getName(source)}`, `slug ${getSlug(source)}`, `title ${toTitleKey(title)}`, ...numberKeys];
-      this.add(`path ${toStem(source)}`, record);
-      const scopes = [...listScopes(source), `former ${getFormerCollection(source)}`, 'project'];
-      for (const key of new Set(keys)) for (const scope of scopes) this.add(`${scope}\n${key}`, record);
+type Lookup = readonly [kind: keyof typeof NAME_LISTERS, name: string];
+
+const listAllScopes = ({ source }: IndexedRecord): string[] => [
+  ...listScopes(source),
+  `former ${getFormerCollection(source)}`,
+  'project',
+];
+
+function groupByAll<R>(records: readonly R[], listKeys: (record: R) => string[]): ReadonlyMap<string, readonly R[]> {
+  const groups = new Map<string, R[]>();
+  for (const record of records) {
+    for (const key of new Set(listKeys(record))) {
+      const group = groups.get(key) ?? [];
+      group.push(record);
+      groups.set(key, group);
     }
   }
+  return groups;
+}
+
+/**
+ * Finds records by their path, file name, slug, title or number. A lookup tries the scopes from the nearest one outward.
+ * Few records have references, so each table is built only when one needs it.
+ */
+export class ReferenceIndex<R extends IndexedRecord> {
+  private readonly byKindAndName = new Map<string, ReadonlyMap<string, readonly R[]>>();
+  private readonly byLookupAndScope = new Map<string, ReadonlyMap<string, readonly R[]>>();
+
+  constructor(private readonly records: readonly R[]) {}
 
   /** @returns the records that the reference may mean */
   find(reference: RecordReference, { source }: R): readonly R[] {
@@ -99,7 +118,7 @@ export class ReferenceIndex<R extends IndexedRecord> {
     // A number may mean another record there, so the file's whole name must match.
     const scopes = listParents(toStem(source)).map((folder) => `folder ${folder}`);
     if (isSetAside(path.posix.basename(getFolder(source)))) scopes.push('project');
-    return this.findNearest(`name ${getName(target)}`, scopes);
+    return this.findNearest(['name', getName(target)], scopes);
   }
 
   private findInScopes(reference: RecordReference, source: string, scopes: readonly string[]): readonly R[] {
@@ -109,7 +128,7 @@ export class ReferenceIndex<R extends IndexedRecord> {
     if (isUrl) return this.findByUrl(target);
 
     // If the file is a log with several records, the link's text has to say which one is meant.
-    const inFile = this.get(`path ${toStem(target)}`);
+    const inFile = this.get(['path', toStem(target)]);
     if (inFile.length > 1) {
       const labeled = this.findByLabel(reference, [`file ${toStem(target)}`], false);
       return labeled.length > 0 ? labeled : inFile;
@@ -124,18 +143,17 @@ export class ReferenceIndex<R extends IndexedRecord> {
     );
   }
 
-  private add(key: string, record: R): void {
-    const records = this.recordsByKey.get(key) ?? [];
-    records.push(record);
-    this.recordsByKey.set(key, records);
+  private get([kind, name]: Lookup): readonly R[] {
+    const byName = this.byKindAndName.get(kind) ?? groupByAll(this.records, NAME_LISTERS[kind]);
+    this.byKindAndName.set(kind, byName);
+    return byName.get(name) ?? [];
   }
 
-  private get(key: string): readonly R[] {
-    return this.recordsByKey.get(key) ?? [];
-  }
-
-  private findNearest(key: string, scopes: readonly string[]): readonly R[] {
-    return scopes.map((scope) => this.get(`${scope}\n${key}`)).find((records) => records.length > 0) ?? [];
+  private findNearest(lookup: Lookup, scopes: readonly string[]): readonly R[] {
+    const key = lookup.join(' ');
+    const byScope = this.byLookupAndScope.get(key) ?? groupByAll(this.get(lookup), listAllScopes);
+    this.byLookupAndScope.set(key, byScope);
+    return scopes.map((scope) => byScope.get(scope)).find((records) => records !== undefined) ?? [];
   }
 
   /**
@@ -143,22 +161,22 @@ export class ReferenceIndex<R extends IndexedRecord> {
    * @param mayWiden whether a number of another series is looked up in the whole project
    */
   private findByLabel({ number, title = '' }: RecordReference, scopes: readonly string[], mayWiden: boolean) {
-    if (number === undefined) return title === '' ? [] : this.findNearest(`title ${toTitleKey(title)}`, scopes);
+    if (number === undefined) return title === '' ? [] : this.findNearest(['title', toTitleKey(title)], scopes);
     // An ADR may replace "RFC 3" in another folder.
     const isOtherSeries = mayWiden && !isGeneralSeries(number.series);
-    return this.findNearest(toNumberLookup(number), isOtherSeries ? [...scopes, 'project'] : scopes);
+    return this.findNearest(['number', toNumberKey(number)], isOtherSeries ? [...scopes, 'project'] : scopes);
   }
 
   /** Finds the record whose whole path a URL ends with. A name alone could be a record of another repository. */
   private findByUrl(url: string): readonly R[] {
     const stem = toStem(url.replace(/[?#].*/, ''));
-    const records = getSlug(stem) === '' ? [] : this.get(`project\nname ${path.posix.basename(stem)}`);
+    const records = getSlug(stem) === '' ? [] : this.get(['name', path.posix.basename(stem)]);
     return records.length > 1 ? records : records.filter(({ source }) => stem.endsWith(`/${toStem(source)}`));
   }
 
   /** Finds the record behind a broken link, if one of the two files was moved, renumbered or renamed. */
   private findMoved(
-    { title }: RecordReference,
+    { title = '' }: RecordReference,
     target: string,
     source: string,
     scopes: readonly string[],
@@ -170,12 +188,14 @@ export class ReferenceIndex<R extends IndexedRecord> {
       isDecisionsName(getCollection(target)) && !getCollection(source).endsWith(getCollection(target));
     if (isElsewhere) return [];
 
-    const keys = [`name ${getName(target)}`, slug && `slug ${slug}`, title && `title ${toTitleKey(title)}`];
-    const found = keys.map((key) => this.findNearest(key ?? '', scopes)).find((records) => records.length > 0);
+    const lookups: Lookup[] = [['name', getName(target)]];
+    if (slug !== '') lookups.push(['slug', slug]);
+    if (title !== '') lookups.push(['title', toTitleKey(title)]);
+    const found = lookups.map((lookup) => this.findNearest(lookup, scopes)).find((records) => records.length > 0);
     if (found !== undefined || number === undefined) return found ?? [];
 
     // Only the number is left. It may belong to another record by now, so the names must also share a word.
-    const numbered = this.findNearest(toNumberLookup({ ...number, series: '' }), scopes);
+    const numbered = this.findNearest(['number', toNumberKey({ ...number, series: '' })], scopes);
     const words = new Set(slug.split(' ').filter((word) => word.length > 3));
     const isSimilar = (record: R): boolean =>
       getSlug(record.source)
