@@ -312,6 +312,10 @@ story('a team hub', function () {
     await both.choose('epsilon');
     await both.answer([[ADDRESS_STEP, team.typed]]);
     await both.toasts(`epsilon now shares with ${team.typed}. Entries already shared with 127.0.0.1`).waitFor();
+    assert.equal(shared('Only for the hub of epsilon'), 0);
+    await both.screenshot('27-moved');
+    await both.clickToast('epsilon now shares with', 'Share 1 Entry with the New Hub');
+    await until('the new hub has it', () => shared('Only for the hub of epsilon') === 1, 30_000);
     // Search doesn't prompt for a project.
     await both.palette('Search ADRs, Entries and Guides');
     await both.page.locator('.quick-input-widget input[placeholder^="Search entries"]').waitFor();
