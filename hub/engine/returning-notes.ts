@@ -128,7 +128,12 @@ export async function resendNote(log: MarkedLog, id: string, text: string, clien
   await storeReturningNote(log, { id, origin, client: note.client, timestamp: at, content, mark }, at);
   if (!isVote(stance)) return;
 
-  const mayReplaceIt = (other: LostNote): boolean =>
-    other.is_erased === true && other.first_at > at && isNoteBy(other, client);
-  await outdateForLostVotes(log, [...readLostNotes(log.engine).values()].filter(mayReplaceIt));
+  // The writer's next vote may be erased, or be on a machine that never sends it again.
+  const versionKeys = new Set(await log.summary.findVersions(entryKey(version)));
+  const isLaterVote = (other: LostNote): boolean =>
+    isVote(other.stance) &&
+    other.first_at > at &&
+    isNoteBy(other, client) &&
+    versionKeys.has(entryKey({ origin: other.entry_origin, id: other.entry_id }));
+  await outdateForLostVotes(log, [...readLostNotes(log.engine).values()].filter(isLaterVote).slice(0, 1));
 }

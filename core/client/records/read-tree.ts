@@ -94,8 +94,11 @@ class WorkingTree implements FileTree, FactsCache {
 
   get(file: string): CachedFile | undefined {
     const saved = this.facts.get(file);
-    const [, , digest] = this.watch(file);
-    return saved?.digest === digest ? saved.facts : undefined;
+    const [, stamp, digest] = this.watch(file);
+    if (saved?.digest !== digest) return undefined;
+    // A new stamp alone isn't worth saving all facts, so it waits for the next change.
+    if (saved.stamp !== stamp) this.facts.set(file, { ...saved, stamp });
+    return saved.facts;
   }
 
   set(file: string, facts: CachedFile): void {
@@ -106,16 +109,17 @@ class WorkingTree implements FileTree, FactsCache {
 
   /** Call this before reading the file, so that a change in between is noticed next time. */
   private watch(name: string): WatchedPath {
-    const watched = this.watched.get(name) ?? this.look(name);
+    const watched = this.watched.get(name) ?? this.readWatchedPath(name);
     this.watched.set(name, watched);
     return watched;
   }
 
-  private look(name: string): WatchedPath {
+  private readWatchedPath(name: string): WatchedPath {
     const file = `${this.project.root}/${name}`;
     const stamp = readStamp(file);
     const saved = this.facts.get(name);
-    return [name, stamp, stamp !== '' && stamp === saved?.stamp ? saved.digest : digestProjectFile(file)];
+    if (stamp !== '' && stamp === saved?.stamp) return [name, stamp, saved.digest];
+    return [name, stamp, digestProjectFile(file)];
   }
 }
 

@@ -149,7 +149,7 @@ export async function loadMore(): Promise<void> {
   if (!list || query !== route.toApiQuery(route.filters.peek())) return;
   if (cache.entryList.peek() === previousList && listedQuery === query) cache.storeResponse(cache.ENTRIES_PATH, list);
   // New entries may have shifted the offsets. Ask again, because a reader at the list's end can't scroll any further.
-  else whenListed(() => void loadMore());
+  else if (pendingAction === undefined) whenListed(() => void loadMore());
 }
 
 async function loadAdoption(): Promise<void> {
