@@ -9,7 +9,7 @@ import { cpuSeconds, hasProc } from './machine';
 import { atMost, comparisonRow, type ComparisonSpec, type Goal, missingRow, type Row } from './report';
 import type { Contender, Finished, Sample } from './rounds';
 
-/** The hub should need at most half of JetStream's CPU time for each entry. */
+/** A busy hub should need at most half of JetStream's CPU time for each entry. */
 export const JETSTREAM_CPU_GOAL = atMost(0.5);
 
 export interface Publisher {

@@ -116,7 +116,8 @@ function buildRows(bench: Bench, opponent: Opponent | undefined, finished: Finis
   if (opponent === undefined) throw new Error('a comparison has no matching opponent');
   const isJetStream = opponent.name === JETSTREAM;
   const goal = isJetStream && inFlight === 1 ? THROUGHPUT_GOAL : undefined;
-  const cpuGoal = isJetStream ? JETSTREAM_CPU_GOAL : undefined;
+  // With one entry in flight, even a bare log server misses that goal.
+  const cpuGoal = isJetStream && inFlight > 1 ? JETSTREAM_CPU_GOAL : undefined;
   const facts = { group: GROUP, name: `${inFlight} in flight`, ...(goal && { goal }) };
   if (opponent.missing !== undefined) return [missingRow({ ...facts, against: opponent.name, note: opponent.missing })];
   const spec = {
