@@ -10,9 +10,10 @@ import type { Bench, Group } from '../bench';
 import { measureIndexing, measureStart } from '../growth/hub';
 import { measureMcp } from '../growth/mcp';
 import type { Cost, Costs } from '../growth/meter';
+import { addOpenItems } from '../growth/proposals';
 import { type Size, Team, USUAL_SIZE } from '../growth/team';
-import { measureFirstSync, measureTerminal } from '../growth/terminal';
-import { measureWebUi } from '../growth/web-ui';
+import { measureDecidingInTerminal, measureFirstSync, measureTerminal } from '../growth/terminal';
+import { measureDecidingInWebUi, measureWebUi } from '../growth/web-ui';
 import { atMost, formatNumber, missingRow, type Row } from '../report';
 import type { ServerScript } from './editor';
 
@@ -53,11 +54,15 @@ async function findObstacle(name: Interface): Promise<string | undefined> {
   return name === 'editor' ? (await loadServerScript()).serverObstacle() : undefined;
 }
 
-async function measureInEditor(team: Team, rounds: number): Promise<Costs> {
+async function measureInEditor(
+  name: 'measureEditor' | 'measureDecidingInEditor',
+  team: Team,
+  rounds: number,
+): Promise<Costs> {
   const script = await loadServerScript();
-  const { measureEditor } = await import('../growth/editor');
+  const editor = await import('../growth/editor');
   const install = script.ensureServer(script.CURRENT_VERSION);
-  return measureEditor(team, rounds, { install, chrome: script.ensureChrome() });
+  return editor[name](team, rounds, { install, chrome: script.ensureChrome() });
 }
 
 /** @returns the costs by interface and feature, such as `web: search` */
@@ -81,7 +86,12 @@ async function measureTeam(bench: Bench, size: Size, interfaces: readonly Interf
     // A response is so cheap that it takes more rounds to even out the garbage collector.
     if (interfaces.includes('mcp')) record('mcp', await measureMcp(team, 5 * rounds));
     if (interfaces.includes('web')) record('web', await measureWebUi(team, rounds));
-    if (interfaces.includes('editor')) record('editor', await measureInEditor(team, rounds));
+    if (interfaces.includes('editor')) record('editor', await measureInEditor('measureEditor', team, rounds));
+
+    await addOpenItems(team, size.entries);
+    if (interfaces.includes('terminal')) record('terminal', await measureDecidingInTerminal(team, rounds));
+    if (interfaces.includes('web')) record('web', await measureDecidingInWebUi(team, rounds));
+    if (interfaces.includes('editor')) record('editor', await measureInEditor('measureDecidingInEditor', team, rounds));
     return costs;
   } finally {
     await team.hub.stop();

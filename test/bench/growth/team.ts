@@ -76,9 +76,9 @@ export class Team {
     this.hub = await startHub({ dataDir, args: [...HUB_ARGS, '--port', String(port)] });
   }
 
-  async asTeammate(work: (session: HubSession) => Promise<unknown>): Promise<void> {
+  async asTeammate<T>(work: (session: HubSession) => Promise<T>): Promise<T> {
     const session = await openSession({ address: this.hub.address, token: this.token });
-    await work(session).finally(() => session.close());
+    return work(session).finally(() => session.close());
   }
 
   /** Has a teammate share an entry, so that no answer can come from a cache of the previous one. */
@@ -87,11 +87,11 @@ export class Team {
   }
 }
 
-function createEntry(id: string, type: PublishedEntry['type'], content: string): PublishedEntry {
+export function createEntry(id: string, type: PublishedEntry['type'], content: string): PublishedEntry {
   return { id, type, content, timestamp: new Date().toISOString(), allow_secret: true };
 }
 
-async function publish(session: HubSession, entries: readonly PublishedEntry[]): Promise<void> {
+export async function publish(session: HubSession, entries: readonly PublishedEntry[]): Promise<void> {
   for (let start = 0; start < entries.length; start += MAX_BATCH_ENTRIES) {
     const results = await session.publish(entries.slice(start, start + MAX_BATCH_ENTRIES));
     const rejection = results.find((result) => !('sequence' in result));

@@ -8,6 +8,7 @@ import { type Folder, startProject } from '../../support/team';
 import { MEMORY_METER, readChildCpuMs } from '../command-cost';
 import { CTX } from '../hub';
 import { type Cost, type Costs, measure, measureRounds, NO_CLIENT } from './meter';
+import { receiveProposal, shareAgreedProposal } from './proposals';
 import { type Team, texts } from './team';
 
 async function measureCommand(team: Team, { cwd, env }: Folder, ...args: readonly string[]): Promise<Cost> {
@@ -40,5 +41,21 @@ export async function measureTerminal(team: Team, rounds: number): Promise<Costs
     search: (round) => ctx('search', texts.askedAt(round).question),
     reply: (round) => ctx('reply', busyNumber, `We tried that in release ${round}.`),
     status: () => ctx('status'),
+  });
+}
+
+export function measureDecidingInTerminal(team: Team, rounds: number): Promise<Costs> {
+  const ctx = (...args: readonly string[]): Promise<Cost> => measureCommand(team, team.shop, ...args);
+  return measureRounds(rounds, {
+    agree: async (round) => {
+      const { number } = await receiveProposal(team, `Add carrier ${round}`, round);
+      await team.shop.print('sync');
+      return ctx('reply', String(number), '--agree');
+    },
+    accept: async (round) => {
+      const { number } = await shareAgreedProposal(team, `Move warehouse ${round}`, round);
+      return ctx('accept', String(number), '-m', 'In March.');
+    },
+    'my tasks': () => ctx('task', 'list', '--mine'),
   });
 }
