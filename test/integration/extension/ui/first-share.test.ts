@@ -196,12 +196,12 @@ story('the first share', function () {
     await shop.writesIn('Edit - ');
     await shop.remove(shop.row('Weeks start on Monday'), 'Retire');
     await shop.answer([['The change will be shared with your projects on this machine', 'Finance uses Sunday']]);
-    await billing.row('Retired · Weeks start on Monday').filter({ hasText: 'Finance uses Sunday' }).waitFor();
+    await billing.row('Rejected · Weeks start on Monday').filter({ hasText: 'Finance uses Sunday' }).waitFor();
     await billing.hover('Weeks start on Monday', 'Reason: Finance uses Sunday');
     await billing.screenshot('first-share-retired');
-    await shop.contextMenu(shop.row('Retired · Weeks start on Monday'), 'Show History');
+    await shop.contextMenu(shop.row('Rejected · Weeks start on Monday'), 'Show History');
     await shop.page
-      .locator('.quick-input-list .monaco-list-row', { hasText: /retired.*Finance uses Sunday/ })
+      .locator('.quick-input-list .monaco-list-row', { hasText: /rejected.*Finance uses Sunday/ })
       .waitFor();
     await shop.page.keyboard.press('Escape');
     await shop.remove(shop.row('Weeks start on Monday'), 'Delete');
