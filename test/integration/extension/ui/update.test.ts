@@ -99,7 +99,7 @@ story('updating the extension', function () {
     fs.writeFileSync(path.join(dir, 'a.js'), 'console.log(1);\n');
     const stopHook = readHooks('.claude/settings.json').find((command) => command.includes('--stop')) ?? '';
     assert.match(runShell(stopHook), /Use the logger/);
-    assert.equal(readHooks('.cursor/hooks.json').length, 2);
+    assert.equal(readHooks('.cursor/hooks.json').length, 3);
     assert.match(runShell('ctx doctor'), /^ok +agents/m);
   });
 
