@@ -33,7 +33,7 @@ import {
 } from '../../model/entry/read-mark';
 import type { Tally } from '../../model/entry/tally';
 import { isRead, listReadPositions } from '../../model/lifecycle/audience';
-import { type ChangedLines, compareLines } from '../../model/lifecycle/version-history';
+import { type ChangedLines, findChangedLines } from '../../model/lifecycle/version-history';
 import { createWordingTest } from '../../reading/view/count-stances';
 import { type EntryQuery, createEntryTest } from '../../reading/view/entry-query';
 import { type EntryView, getFirstVersionName, type ReceivedView } from '../../reading/view/entry-view';
@@ -273,7 +273,7 @@ export async function findUnreadChange(catalog: Catalog, entry: EntryView): Prom
     hasReadItem({ sequence, versionIds: [id] }, history.entry, mark),
   );
   if (lastRead === undefined || createWordingTest([content])(lastRead.content)) return undefined;
-  return compareLines(lastRead.content, content);
+  return findChangedLines(lastRead.content, content);
 }
 
 /** Marks individual entries as read, for all of the user's projects and editor windows. */

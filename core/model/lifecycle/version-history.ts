@@ -72,7 +72,7 @@ function toWrittenText(content: string): string {
 
 export type ChangedLines = Pick<VersionChange, 'removed' | 'added'>;
 
-export function compareLines(base: string, content: string): ChangedLines {
+export function findChangedLines(base: string, content: string): ChangedLines {
   // A status can change without the document, such as when the file is deleted.
   const isSameDocument = parseRecordContent(base)?.document === parseRecordContent(content)?.document;
   const toText = isSameDocument ? toReadableText : toWrittenText;
@@ -153,7 +153,7 @@ function listChanges({ versions, shown, fields }: Lifecycle): VersionChange[] {
       return { ...header, change: classifyRepeat(versions, version), removed: [], added: [] };
     }
     // A page lists only the last few of an entry's versions, and most other callers need no lines at all.
-    const getLines = lazy(() => compareLines(base.content, content));
+    const getLines = lazy(() => findChangedLines(base.content, content));
     const change = classifyEdit(version, base);
     // A successor may claim the entry without being named in it.
     const successor = (content === shown.content ? fields.successor : undefined) ?? findSuccessorReference(content);
